@@ -1,4 +1,4 @@
-/** Every rule, by id. */
+/** All rules, sorted by id. */
 import type { Rule } from '../lint/rule';
 import * as listed from './list';
 

@@ -17,7 +17,7 @@ export default {
       (entry) => entry.path === file.path && entry.keys.at(-1) === 'dns_cluster_query' && isInProduction(entry),
     );
     if (!query || project.code.names('DNSCluster') || project.code.names(supervisor)) return;
-    // A module of the project's own may read the query.
+    // The project's own code may read the query and do the discovery itself.
     const calls = project.code.filesWith(['dns_cluster_query']).flatMap(({ functions }) => functions.flatMap(({ steps }) => steps));
     if (calls.some(({ calls, args }) => calls.startsWith('Application.') && args[1]?.constant === ':dns_cluster_query')) return;
     yield {

@@ -49,7 +49,10 @@ interface Workload {
 
 const secondsLeft = ({ seconds, sleep }: Grace): number => Math.max(0, seconds - (sleep?.seconds ?? 0));
 
-/** Workloads of one release often have roles. Where their names do not tell them, one that has the time is taken to do the work. */
+/**
+ * Returns the containers to check against the drain. Workloads of one release often have roles (web, worker), guessed from their names. If
+ * the names do not help and one workload has enough time, assumes that it does the work and returns none.
+ */
 function runnersOf(drain: Drain, workloads: readonly Workload[]): readonly OwnContainer[] {
   const isForJobs = ({ container }: Workload): boolean => /worker|job|oban|queue|background/i.test(container.names.join());
   const named = workloads.filter((each) => isForJobs(each) === (drain.of === 'jobs'));
@@ -58,7 +61,7 @@ function runnersOf(drain: Drain, workloads: readonly Workload[]): readonly OwnCo
   return hasTime ? [] : workloads.map(({ container }) => container);
 }
 
-/** Seconds for the rest of the application to stop. A drain that is shorter is not meant to wait for anything. */
+/** Time for the rest of the application to stop. A shorter drain timeout is assumed not to be meant to wait for anything. */
 const margin = 5;
 
 function findingOf(project: ProjectFacts, container: OwnContainer, grace: Grace, drains: readonly Drain[]): ProjectFinding | undefined {
@@ -69,7 +72,7 @@ function findingOf(project: ProjectFacts, container: OwnContainer, grace: Grace,
   const drain = cut.find(isLost) ?? cut.find(({ place }) => place) ?? cut[0];
   const place = interrupt?.place ?? grace.place;
   if (!drain || !isManifest(place.path)) return undefined;
-  // The project asks for time, and its own deployment gives none.
+  // Whether the deployment defeats its own grace period: SIGINT halts the node at once, or the `preStop` sleep uses all of it.
   const isVoid = interrupt ? grace.seconds > margin : sleep !== undefined && left === 0;
   // Jobs and requests drain one after the other.
   const longest = [...groupBy(drains, ({ of }) => of).values()].map(([first]) => first).filter((each) => each?.place || each === drain);

@@ -50,7 +50,7 @@ function* findingsOf(file: FileFacts, topology: TopologyExpr, strategy: Strategy
   yield* missingService(file, topology, config, context);
 }
 
-/** `[:hosts, [...]]` where `[hosts: [...]]` was meant: it has no keys, and no strategy says so. */
+/** Reports `[:hosts, [...]]` written for `[hosts: [...]]`. The list has no keys, and no strategy warns about that. */
 function withoutPairs(file: FileFacts, topology: TopologyExpr, config: Value): Finding | undefined {
   const items = config.kind === 'list' && !config.open ? config.items : [];
   const [key, value, ...others] = items;
@@ -67,11 +67,11 @@ function withoutPairs(file: FileFacts, topology: TopologyExpr, config: Value): F
 
 interface KeyFinding {
   readonly finding: Finding;
-  /** The key that was meant, which is then not missing. */
+  /** The intended key, which must not also be reported as missing. */
   readonly meant?: string | undefined;
 }
 
-/** Keys of the strategy, and others that nobody reads, among the options of the topology. */
+/** Reports top-level topology keys that are unknown or belong under `config:`. */
 function keysBeside(file: FileFacts, topology: TopologyExpr, strategy: Strategy): readonly KeyFinding[] {
   return topology.pairs.flatMap((pair): KeyFinding[] => {
     const { key } = pair;
@@ -98,7 +98,7 @@ function keysBeside(file: FileFacts, topology: TopologyExpr, strategy: Strategy)
   });
 }
 
-/** A key under `config:` that the strategy does not read. */
+/** Reports a key under `config:` that the strategy ignores. */
 function unreadKey(
   file: FileFacts,
   topology: TopologyExpr,
@@ -135,13 +135,13 @@ const isRead = (strategy: Strategy, name: string): boolean => strategy.required.
 const adviceFor = (meant: string | undefined, otherwise: string): string =>
   ` ${meant === undefined ? otherwise : `Did you mean \`${meant}\`?`}`;
 
-/** A key that nothing reads does no harm; a misspelled one mostly has a default, and costs the cluster where the strategy needs it. */
+/** An ignored key is harmless, and a misspelled optional key has a default. Only a misspelled required key breaks clustering. */
 function severityOf(strategy: Strategy, meant: string | undefined): 'error' | 'warning' | 'info' {
   if (meant === undefined || !strategy.required.includes(meant)) return 'info';
   return strategy.without === 'crash' ? 'error' : 'warning';
 }
 
-/** A value that the strategy has no clause for. */
+/** Reports an option value that the strategy cannot handle. */
 function wrongValue(file: FileFacts, topology: TopologyExpr, strategy: Strategy, entry: Entry, { project }: Context): Finding | undefined {
   const { name, value } = entry;
   const allowed = strategy.values?.[name];
@@ -149,7 +149,7 @@ function wrongValue(file: FileFacts, topology: TopologyExpr, strategy: Strategy,
     const given = keyOf(value) ?? (value.kind === 'text' || value.kind === 'number' ? '' : undefined);
     if (given === undefined || allowed.includes(given)) return undefined;
     const choice = allowed.map((atom) => `\`:${atom}\``).join(', ');
-    // `"dns"` and `:hostnames` say which one is meant.
+    // Infer the intended atom from a near miss such as `"dns"` or `:hostnames`.
     const meant =
       nearest(value.kind === 'text' ? value.parts.join('') : given, allowed) ??
       allowed.find((atom) => value.kind === 'text' && value.parts[0] === atom);
@@ -172,7 +172,7 @@ function wrongValue(file: FileFacts, topology: TopologyExpr, strategy: Strategy,
   };
 }
 
-/** Keys that the strategy cannot do without, and that no other file of the configuration adds. */
+/** Reports required keys that are missing here and not added by another config file. */
 function missingKeys(
   file: FileFacts,
   topology: TopologyExpr,
@@ -195,7 +195,7 @@ function missingKeys(
   return [{ range: pair.value.range, message: `${outcome} Add ${keys} under \`config:\`.`, ...(isIdle && { severity }), suggestions }];
 }
 
-/** In the mode `:hostname` the name of a node is made with that of the service. */
+/** Reports `mode: :hostname` without `kubernetes_service_name`, which that mode uses to build node names. */
 function missingService(file: FileFacts, topology: TopologyExpr, config: Value | undefined, { project }: Context): readonly Finding[] {
   const mode = lookUp(config, 'mode');
   if (shortName(topology) !== 'Kubernetes' || mode?.kind !== 'atom' || mode.value !== 'hostname') return [];
@@ -217,7 +217,7 @@ function isCompleted(file: FileFacts, topology: TopologyExpr, context: Context, 
   });
 }
 
-/** Whether another file of the configuration has topologies too: then this one need not be the one that is used. */
+/** Whether another config file also defines topologies, in which case this file's may be unused. */
 function isOneOfSeveral(file: FileFacts, context: Context): boolean {
   return (context.project?.config ?? []).some(
     ({ app, keys, path, value }) =>

@@ -35,7 +35,7 @@ export default {
         range: place.keyRange,
         message:
           '`Cluster.Supervisor` is never started: these topologies are unused and the nodes never connect. Add it to a supervision tree.',
-        // No code names it, so it is commented out, on purpose.
+        // Only `info` if the name occurs in the text: no code refers to it, so it was commented out on purpose.
         severity: context.project.code.mentions('Cluster.Supervisor') ? 'info' : 'warning',
         suggestions: () => (context.project?.code.mentions('Cluster.Supervisor') === false ? withSupervisor(context.project) : []),
       };
@@ -45,7 +45,7 @@ export default {
 
 // --- the argument of the supervisor
 
-/** What `Cluster.Supervisor` is started with, in child specifications and calls. */
+/** Returns the arguments passed to `Cluster.Supervisor` in child specs and calls. */
 const argumentsIn = (file: FileFacts): readonly Expr[] => [
   ...callsTo(file, ['Cluster.Supervisor.start_link/1', 'Cluster.Supervisor.child_spec/1']).flatMap(({ args }) => args),
   ...collect(file.exprs, (e) => (isAlias(tupleItems(e, 2)[0], 'Cluster.Supervisor') ? tupleItems(e).slice(1) : [])),
@@ -81,7 +81,7 @@ function* wrongShape(file: FileFacts, argument: Expr): Iterable<Finding> {
   };
 }
 
-/** Whether the argument is the topologies themselves: a keyword list, what the application's environment holds, what is called so. */
+/** Whether the argument is the bare topologies: a keyword list, or a config read or call result with a name like `topologies`. */
 function areTopologies(argument: Expr, value: Value): boolean {
   if (value.kind === 'unknown') {
     if (value.source?.kind === 'configuration') return /topolog/.test(value.source.key);
@@ -94,7 +94,7 @@ function areTopologies(argument: Expr, value: Value): boolean {
 
 const nameOf = (e: Expr): string => (e.kind === 'variable' || e.kind === 'call' || e.kind === 'attribute' ? e.name : '');
 
-/** Topologies of one list that have one name, which is the id of the child. */
+/** Reports duplicate topology names in one list. libcluster uses the name as the child id. */
 function* sameNames(file: FileFacts): Iterable<Finding> {
   const names = new Map<string, TopologyExpr>();
   for (const topology of topologiesIn(file)) {
@@ -117,7 +117,7 @@ function* sameNames(file: FileFacts): Iterable<Finding> {
   }
 }
 
-/** Two supervisors of libcluster among the children of one supervisor, with the same id. */
+/** Reports two `Cluster.Supervisor` children with the same child id. */
 function* sameIds(file: FileFacts): Iterable<Finding> {
   const ids = new Map<string, Expr>();
   for (const { module, range } of childrenIn(file)) {
@@ -138,7 +138,10 @@ function* sameIds(file: FileFacts): Iterable<Finding> {
   }
 }
 
-/** Whether only one of the two may ever be there: they stand in branches of one condition or function, or nothing shows that both functions are called. */
+/**
+ * Whether the two children may never be started together: they are in different branches or clauses, or nothing shows that both of their
+ * functions are called.
+ */
 function areAlternatives(file: FileFacts, a: Expr, b: Expr): boolean {
   const [one, other] = [functionClauseOf(file, a), functionClauseOf(file, b)];
   if (one !== other && one?.def === other?.def) return true;
@@ -148,13 +151,13 @@ function areAlternatives(file: FileFacts, a: Expr, b: Expr): boolean {
   return [...branchesAround(file, second)].some(({ branch, within }) => around.has(branch.id) && around.get(branch.id) !== within);
 }
 
-/** Where the children of a private function are used, when one place calls it; else where they stand. */
+/** Returns the only call of the private function that contains `child`, or else `child` itself. */
 function usedAt(file: FileFacts, child: Expr): Expr {
   const def = functionClauseOf(file, child)?.def;
   return (def && onlyCallOf(file, def)) ?? child;
 }
 
-// --- functions
+// --- the `connect`, `disconnect` and `list_nodes` callbacks
 
 function* missingFunctions(file: FileFacts, topology: TopologyExpr, project: ProjectFacts | undefined): Iterable<Finding> {
   for (const { key, appended, usual } of functionKeys) {
@@ -166,11 +169,11 @@ function* missingFunctions(file: FileFacts, topology: TopologyExpr, project: Pro
     const owner = module.kind === 'atom' ? `:${module.value}` : (keyOf(module) ?? '');
     const arities = connectionFunctions[owner]?.[name.value];
     const arity = args.items.length + appended;
-    // The table has all functions of :erlang that have to do with nodes, not the others.
+    // For `:erlang`, `connectionFunctions` lists only the node-related functions.
     const isKnown = owner in connectionFunctions && (owner !== ':erlang' || /node|connect/.test(name.value));
     if (!isKnown || arities?.includes(arity)) continue;
     const fix: Fix = { title: `Use ${usual}`, edits: [replace(value.expr.range, usual)] };
-    // `Epmd` and `LocalEpmd` connect only.
+    // `Epmd` and `LocalEpmd` never disconnect nodes.
     const isNeverCalled = key === 'disconnect' && /^Cluster\.Strategy\.(?:Local)?Epmd$/.test(topology.strategyName ?? '');
     const moment = isNeverCalled ? 'with any strategy that disconnects nodes' : moments[key];
     const finding: Finding = {
@@ -192,7 +195,7 @@ const moments = {
 
 // --- the whole project
 
-/** Where topologies are configured for a `Cluster.Supervisor` that no file mentions. */
+/** Returns the production `topologies` setting if the project never starts `Cluster.Supervisor`. */
 function neverStarted(project: ProjectFacts): ConfigEntry | undefined {
   const dependency = project.dependencies.get('libcluster');
   if (!dependency?.place || (dependency.only && !dependency.only.includes('prod'))) return undefined;

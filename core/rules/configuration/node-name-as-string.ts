@@ -13,7 +13,7 @@ import { atomSuggestions } from './edits/node-atoms';
 
 const named = (module: string, names: string): readonly string[] => names.split(' ').map((name) => `${module}.${name}`);
 
-/** By what their first argument is. */
+/** Functions whose first argument is a single node name. */
 const takingOne = [
   ...named('Node', 'connect disconnect ping monitor start spawn spawn_link spawn_monitor'),
   ...named(':net_kernel', 'connect_node hidden_connect_node'),
@@ -55,7 +55,7 @@ export default {
 
 interface Taken {
   readonly e: Expr;
-  /** Where `e` is a captured function, what it is called with. */
+  /** If `e` is a function capture, the list whose items it is called with. */
   readonly names?: Expr;
   readonly shape: Shape;
   readonly by: string;
@@ -65,7 +65,7 @@ function hostsIn(file: FileFacts, project: ProjectFacts | undefined): readonly T
   return topologiesIn(file).flatMap((topology): readonly Taken[] => {
     const e = byHosts.test(topology.strategyName ?? '') ? optionsIn(file, topology.config?.value).get('hosts') : undefined;
     if (!e || topology.connect || isUnread(file, topology, project)) return [];
-    // The application may convert them before it starts libcluster.
+    // The application may convert the hosts to atoms before it starts libcluster.
     const isConverted = project?.code.filesWith([/:hosts\b/, /to_(?:existing_)?atom/, /topolog/]).some(({ path }) => path.endsWith('.ex'));
     return isConverted && file.path.endsWith('.exs') ? [] : [{ e, shape: 'list', by: 'libcluster' }];
   });

@@ -150,7 +150,7 @@ function* wrongManager(context: Context, entry: ConfigEntry): Iterable<Finding> 
   };
 }
 
-/** Settings of HyParView while another manager runs, by name or by default. */
+/** Reports HyParView settings when another manager is in use, explicitly or by default. */
 function* withoutEffect(file: FileFacts, context: Context, entry: ConfigEntry): Iterable<Finding> {
   const config = context.project?.config ?? configIn(file);
   const setting = settingOf(config, 'partisan', ['peer_service_manager']);

@@ -27,7 +27,7 @@ export default {
   },
 } satisfies Rule;
 
-/** With an `else`, the other branch would change its meaning too. */
+/** Changes the `-n` or `! -z` test before the assignment to `-z`. Undefined if there is an `else`, whose meaning would change too. */
 function invertedTest(text: string, { start, end }: Range, name: string): TextEdit | undefined {
   const from = Math.max(0, start - 300);
   const tests = [...text.slice(from, start).matchAll(/(-n|!\s+-z)\s+"?\$\{?(\w+)/g)];

@@ -39,7 +39,7 @@ const onEachNode =
 const isSingle = (project: ProjectFacts, place: ChildPlace): boolean =>
   isOnOneNode(project, place) || startConditionOf(project, place) !== undefined;
 
-/** `global: true` in the configuration of a scheduler, or where it is defined. */
+/** Reports the `global` option in a scheduler's config or in its `use` line. */
 function* ignoredOptions(file: FileFacts, project: ProjectFacts, schedulers: ReadonlySet<string>): Iterable<Finding> {
   const message =
     'Quantum ignores `global` since version 3.0, so every node runs every job. Remove the option, and start the scheduler on one node, for example with `Highlander`.';
@@ -58,7 +58,7 @@ function* ignoredOptions(file: FileFacts, project: ProjectFacts, schedulers: Rea
     };
 }
 
-/** Whether the scheduler already runs on one node, so that removing the option is the whole remedy. */
+/** Whether the scheduler already runs on one node, so that removing the option is enough. */
 function isWrapped(project: ProjectFacts, scheduler: string): boolean {
   const children = project.children.get(scheduler) ?? [];
   return children.length > 0 && children.every((child) => isOnOneNode(project, child));

@@ -50,7 +50,7 @@ export default {
 
 const hasSeveralNodes = (project: ProjectFacts): boolean => project.hasSigns || runsSeveral(project);
 
-/** Stores that the project has written itself. */
+/** Reports hand-written session stores: node-local cache entries that one request writes and another reads. */
 function* leftByRequests(file: FileFacts, project: ProjectFacts): Iterable<Finding> {
   const { code } = project;
   for (const change of summaryOf(file).functions.flatMap(callSitesInFunction)) {
@@ -76,7 +76,7 @@ function adviceFor(file: FileFacts, { args: [plug, given] }: Call, project: Proj
   return !known.store || isAtom(store, known.store) ? known.advice : undefined;
 }
 
-/** Whether production's configuration has the key, below another where one is named. */
+/** Whether the production config sets `key`, nested under `below` if that is given. */
 function isSet(project: ProjectFacts, key: string, below?: string): boolean {
   return project.config.filter(isInProduction).some(({ keys }) => keys.at(-1) === key && (below === undefined || keys.at(-2) === below));
 }

@@ -12,7 +12,7 @@ import { isInProduction } from '../../project/environment';
 import type { ConfigEntry, ProjectFacts } from '../../project/project';
 import type { Place } from '../../text/positions';
 
-/** What Swarm takes where nothing is said. */
+/** Swarm's default for `static_quorum_size`. */
 const byDefault = 2;
 
 export default {
@@ -35,7 +35,7 @@ export default {
 
 type Nodes = Place & { readonly count: number };
 
-/** How many nodes the project says it runs at most. */
+/** Returns the declared cluster size, or else the highest replica count if the project has only one workload. */
 function nodesOf({ clusterSize, replicas }: ProjectFacts): Nodes | undefined {
   if (clusterSize) return { ...clusterSize, count: clusterSize.size };
   const names = new Set(replicas.map(({ name }) => name));

@@ -33,7 +33,7 @@ export default {
   },
 } satisfies Rule;
 
-/** Whether a path always leads into `static`. */
+/** Whether the file path always points into a `static` directory. */
 function isStatic(file: FileFacts, path: Expr): boolean {
   const parts = [...dependenciesOf(file, path)].flatMap((part) => [...dependenciesOf(file, definitionOf(file, part))]);
   const values = parts.map((part) => evaluate(file, part));

@@ -6,7 +6,7 @@ import type { Place } from '../../text/positions';
 import { callsInProject, firstMembers, isScript, serverStarts } from './analysis/ra';
 import { dataDirSuggestions } from './edits/ra-startup';
 
-/** What brings members of a cluster to life on this node. */
+/** Functions that start or recover Raft members on this node. */
 const servers = [':ra_system.start_default', ...serverStarts];
 
 export default {
@@ -52,7 +52,7 @@ function usesRa({ dependencies }: ProjectFacts): boolean {
   return dependency !== undefined && !dependency.only?.every((environment) => environment === 'test');
 }
 
-/** At the first start of the project. */
+/** Reports a missing `data_dir` at the file's first call that starts a member. */
 function* withoutDirectory(file: FileFacts, project: ProjectFacts): Iterable<Finding> {
   const [first] = callsTo(file, servers);
   if (!first || !usesRa(project) || !isDeployed(project) || namesDirectory(project)) return;
@@ -65,7 +65,7 @@ function* withoutDirectory(file: FileFacts, project: ProjectFacts): Iterable<Fin
   };
 }
 
-/** Anything that may set it: configuration, an argument, a library that brings `:ra` with it. */
+/** Whether anything may set `data_dir`: the config, a start argument, a release setting, or Khepri, which embeds `:ra`. */
 function namesDirectory(project: ProjectFacts): boolean {
   const isForRa = project.config.some(({ app }) => app === 'ra') || project.code.filesWith(['data_dir', /:ra(?:_system)?\b/]).length > 0;
   if (isForRa && project.code.names('data_dir')) return true;

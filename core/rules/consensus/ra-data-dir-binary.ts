@@ -18,7 +18,7 @@ export default {
   *check(file) {
     for (const given of new Set(directories(file))) {
       if (!isBinary(definitionOf(file, given))) continue;
-      // Behind a variable that is used for nothing else, the value itself changes.
+      // If this is the variable's only use, report and fix its definition instead.
       const at = isOnlyUse(file, given) ? definitionOf(file, given) : given;
       yield {
         range: at.range,
@@ -31,7 +31,7 @@ export default {
 
 const keys = ['data_dir', 'wal_data_dir'];
 
-/** What is given as a directory of `:ra`: in configuration, on a start, in a call that sets it. */
+/** Returns the expressions used as a `:ra` data directory: in the config, in start calls and in `put_env`. */
 function directories(file: FileFacts): readonly Expr[] {
   const configured = configIn(file).filter((entry) => entry.app === 'ra' && entry.keys.length === 1 && keys.includes(entry.keys[0] ?? ''));
   const started = callsTo(file, [':ra.start_in/1']).flatMap((call) => call.args[0] ?? []);

@@ -35,7 +35,7 @@ export default {
         const foreign = calls.filter((each) => !isOwnStorage(file, machine, each) && !(hasStorage && each.replaces));
         const worst = foreign.length > 0 ? foreign : calls;
         const call = worst.find((each) => tested.has(each)) ?? worst[0] ?? calls[0];
-        // A comment or a baseline may stand at a harmless call of the same kind.
+        // An existing suppression comment or baseline entry may point at a harmless call of the same kind.
         const alike = byReason.get(why) ?? calls;
         const other = alike.find((each) => tested.has(each)) ?? alike[0];
         const fix = useMeta(file, machine, calls);
@@ -59,7 +59,7 @@ export default {
 const harmless = 'never reaches the state of the machine';
 const changing = 'can differ per node and on replay';
 
-/** Calls whose result differs from node to node, or from one replay to the next; and what to say of them. */
+/** Calls whose result differs between nodes or between replays. `why` goes into the message. */
 const differing: readonly { readonly call: RegExp; readonly why: string }[] = [
   { call: /^:rand\.|^Enum\.(?:random|shuffle|take_random)$|^:crypto\.strong_rand_bytes$|^:random\./, why: 'is random' },
   { call: /^Kernel\.make_ref$|^:erlang\.(?:make_ref|unique_integer)$|^System\.unique_integer$/, why: 'differs per node' },
@@ -79,7 +79,7 @@ const differing: readonly { readonly call: RegExp; readonly why: string }[] = [
   { call: /^File\.(?:read|stat|ls|exists\?)\w*!?$/, why: changing },
 ];
 
-/** Where the values come from that the machine compares or branches on. */
+/** Returns the expressions that the machine compares or branches on, and their origins. */
 function testedIn(file: FileFacts, machine: ModuleDef): ReadonlySet<Expr> {
   const parts = exprsIn(file, machine).flatMap((e) => {
     const condition = conditionOf(e);
@@ -89,13 +89,18 @@ function testedIn(file: FileFacts, machine: ModuleDef): ReadonlySet<Expr> {
   return new Set(parts.flatMap((part) => [part, ...originsOf(file, part).flatMap((origin) => ('at' in origin ? origin.at : []))]));
 }
 
-/** Whether the value ends only in effects and logs, or names the module to call, which is as much a part of the release as the code is. */
+/**
+ * Whether the call's result flows only into effects and logs, or selects a module to call. That choice is treated as part of the release,
+ * like the code itself.
+ */
 function missesState(file: FileFacts, call: Call): boolean {
   const { sinks, open, isCut } = traceForward(file, besideState, [[call, []]]);
   return sinks.length > 0 && open.length === 0 && !isCut;
 }
 
-/** Follows all that is computed from a value or chosen by it. A use that may change the state is left open. */
+/**
+ * Follows everything that is computed from a value or selected by it. A use that may change the state ends up in the trace's `open` list.
+ */
 const besideState: Onward<true> = {
   stopAt: (file, by) => by.kind === 'call' && !calledFunction(file, by),
   to(file, { kind, by, e, path }) {

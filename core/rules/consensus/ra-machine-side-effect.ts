@@ -38,7 +38,7 @@ interface Effect {
 
 const ofLibrary: Effect = { instead: modCall };
 
-/** What libraries do outside of the machine. */
+/** Kinds of library call that have an effect outside the machine. */
 const outside = ['inserts rows', 'changes rows', 'transaction', 'tells all nodes', 'another process', 'runs on other nodes'] as const;
 
 const services = [...clients, ...functionsWhere(({ commands }) => commands).map((name) => splitName(name).module)];

@@ -40,7 +40,7 @@ function neverAnswered(value: Expr): boolean {
 function* suggestionsFor(file: FileFacts, call: Call, correlation: Expr): Iterable<Suggestion> {
   if (call.args.length === 3 && (isAtom(correlation, 'low') || isAtom(correlation, 'normal')))
     yield* suggestFix('Pass it as the priority, without a correlation', insertAt(correlation.range.start, ':no_correlation, '));
-  // Behind a variable, whatever stores the correlation gets the reference too.
+  // For a variable, replace the value bound to it, so that code that stores the correlation id gets the reference too.
   const value = (correlation.kind === 'variable' && boundTo(file, correlation)) || correlation;
   const binding = bindingOf(file, correlation);
   const isKey = (use: Expr): boolean => {

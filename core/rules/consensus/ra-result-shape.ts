@@ -10,7 +10,7 @@ import type { Finding, Rule } from '../../lint/rule';
 import { timeoutClauseSuggestions } from './edits/ra-timeout';
 
 const triples = [':ra.process_command', ':ra.consistent_query', ':ra.members', ':ra.add_member', ':ra.remove_member'];
-/** Their reply comes with the index and term at which it was read. */
+/** Queries whose reply is wrapped as `{{index, term}, reply}`. */
 const indexed = [':ra.local_query', ':ra.leader_query'];
 
 export default {
@@ -56,7 +56,7 @@ function* pairs(call: Call, use: Extract<Use, { kind: 'matched' }>): Iterable<Fi
     const reply = replyIn(pattern, 2);
     if (!reply) continue;
     const isIndexed = indexed.includes(`:ra.${call.name}`);
-    // A pair that begins with a pair or an ignored variable is taken to match `{{index, term}, reply}` already.
+    // Assume that a pair starting with a tuple or an ignored variable already matches `{{index, term}, reply}`.
     const [first] = tupleItems(reply, 2);
     const wrapping = isIndexed && first?.kind !== 'tuple' && !isUnderscored(first) ? withIndexAndTerm(reply, ', _leader') : undefined;
     const edits = wrapping ?? [insertAt(reply.range.end, ', _leader')];
@@ -70,11 +70,11 @@ function* pairs(call: Call, use: Extract<Use, { kind: 'matched' }>): Iterable<Fi
   }
 }
 
-/** A variable in the place of `{{index, term}, reply}` that is used for more than passing it on. */
+/** Reports a variable that binds `{{index, term}, reply}` but is used as if it were the reply. */
 function* bareReplies(file: FileFacts, call: Call, use: Extract<Use, { kind: 'matched' }>): Iterable<Finding> {
   for (const pattern of use.patterns) {
     const reply = replyIn(pattern, 3);
-    // What follows a clause that takes every pair is only a fallback.
+    // Once a clause matches every pair, later clauses are only fallbacks.
     if (tupleItems(reply, 2)[1]?.kind === 'variable') return;
     if (reply?.kind !== 'variable') continue;
     const used = usesOfPattern(file, reply).some((u) => usesOfValue(file, u).some((v) => v.kind === 'operand' && !takesPart(v.by)));

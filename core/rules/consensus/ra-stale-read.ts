@@ -33,7 +33,7 @@ export default {
 
 const commandsIn = onceFor((clause: FunctionClause, file: FileFacts) => callsTo(file, commands, clause));
 
-/** The command of the same function that is sent because of the answer, or with it. */
+/** Returns a later command in the same clause that contains the query's result or is conditional on it. */
 function decidedBy(file: FileFacts, read: Call): Call | undefined {
   const clause = functionClauseOf(file, read);
   if (!clause) return undefined;
@@ -53,7 +53,7 @@ function whatItAnswers(read: Call): string {
   return read.name === 'local_query' ? '`:ra.local_query` can return outdated state' : '`:ra.leader_query` can reach a deposed leader';
 }
 
-/** From 3.0 on a query is no anonymous function. */
+/** Returns the call to recommend. Since `:ra` 3.0, the query cannot be an anonymous function. */
 function consistentQuery(context: Context): string {
   return isBefore(context.project, 'ra', '3') === false
     ? ':ra.consistent_query(server, {module, function, arguments})'

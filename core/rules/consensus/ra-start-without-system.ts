@@ -42,5 +42,5 @@ function startsSystem(project: ProjectFacts): boolean {
   return project.code.gather([':ra,'], namedStartsIn).length > 0;
 }
 
-/** Starts on another node, or later. */
+/** Finds `:ra.start` and `:ra.start_in` passed by name, to run later or on another node. */
 const namedStartsIn = (file: FileFacts) => file.exprs.flatMap(functionsNamedBy).filter((name) => /^:ra\.start(?:_in)?$/.test(name));

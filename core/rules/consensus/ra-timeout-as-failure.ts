@@ -37,7 +37,7 @@ export default {
             ? 'Non-idempotent retry after a timeout: the `:ra` command may still be applied, and run twice. Return `{:error, :timeout}`, or deduplicate by a unique id.'
             : 'Timeout treated as failure: the `:ra` command may still be applied. Return `{:error, :timeout}`, and treat the outcome as unknown.',
           silencedBy: id && { message: 'The command has a unique id.', range: id.range },
-          // Names say nothing certain about what the machine does with a command that comes twice.
+          // Reassuring names only move the finding to the strict profile: they do not prove that the machine handles a duplicate command.
           strict:
             namesId(command) ||
             (results.filter(isFailure).every(namesUnknownOutcome) &&
@@ -66,7 +66,7 @@ function isIdempotent(command: Expr): boolean {
   return /^(?:put|set|delete)(?:_|$)/.test(atomOrTagOf(command) ?? '');
 }
 
-/** Not an error that passes the tag `:timeout` on. */
+/** Whether the result is `:error`, `false`, or an error tuple that does not contain `:timeout`. */
 function isFailure(result: Expr): boolean {
   if (result.kind === 'atom') return result.value === 'error' || result.value === 'false';
   const [tag, reason] = tupleItems(result);

@@ -62,7 +62,7 @@ function* types(file: FileFacts, context: Context): Iterable<Finding> {
 
 const basisOfType = (name: string) => basisOf(name, crdtModules, /Counter|Set|SWOT|Reg|Map|Flag/.test(name));
 
-/** Whether a replica may be of a type that the project defines: then its operations are its own. */
+/** Whether a replica may use a project-defined CRDT type, which can have its own operations. */
 function mayHaveOwnTypes(file: FileFacts, { project }: Context): boolean {
   return startsOf('DeltaCrdt', { file, project }).some(({ given }) => {
     const type = (given.crdt ?? given[0])?.constants[0];
@@ -83,7 +83,7 @@ function unknownCall(file: FileFacts, call: Call, context: Context): Finding {
   return { basis, range: call.callee, message: `Undefined function ${called}: the call raises. ${advice}.`, suggestions };
 }
 
-/** `put`, `delete` and `drop` came with 0.6. */
+/** Suggests `put`, `delete` or `drop`, which exist only since `delta_crdt` 0.6. */
 const equivalentsOf = (file: FileFacts, call: Call, { project }: Context) =>
   isBefore(project, 'delta_crdt', '0.6.0') ? [] : mutateSuggestions(file, call);
 
@@ -123,7 +123,7 @@ function* operation(file: FileFacts, call: Call, context: Context): Iterable<Fin
   }
 }
 
-/** Patterns that only take `:ok`. */
+/** Reports a match on `:ok` for a call that returns the CRDT. */
 function* answer(file: FileFacts, call: Call): Iterable<Finding> {
   for (const use of usesOfValue(file, call)) {
     if (use.kind !== 'matched' || use.patterns.some((p) => p.kind === 'variable')) continue;

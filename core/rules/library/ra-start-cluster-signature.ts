@@ -40,7 +40,7 @@ function* findingsIn(file: FileFacts, context: Context): Iterable<Finding> {
 }
 
 function withoutSystem(file: FileFacts, call: Call, since: number): Finding {
-  // With the system, `start_cluster` takes no timeout.
+  // The form of `start_cluster` that takes a system has no timeout argument.
   const timed = call.name === 'start_cluster' && call.args.length === 4;
   const edits = call.parens && !call.piped && !timed ? [insertAt(call.parens.start, ':default, ')] : [];
   return {
@@ -52,7 +52,7 @@ function withoutSystem(file: FileFacts, call: Call, since: number): Finding {
 }
 
 function* wrongSize(file: FileFacts, call: Call): Iterable<Finding> {
-  // Further away a pattern may be for the value of another branch.
+  // Check only patterns within the call's parent: one further away may be meant for another branch's value.
   const parent = parentOf(file, call);
   const patterns = patternsMatching(file, call);
   for (const pattern of patterns.filter(({ range }) => parent && contains(parent.range, range))) {

@@ -26,6 +26,6 @@ export default {
 
 const watching = ['Process.monitor', 'Process.link', 'Process.alive?', ':erlang.monitor', ':erlang.link'];
 
-/** `use AMQP` aliases its modules. */
+/** Returns the possible spellings of an AMQP function. `use AMQP` adds aliases, so the prefix is then optional. */
 const namesOf = (name: string, { uses }: ModuleDef): readonly string[] =>
   uses.some(({ module }) => module === 'AMQP') ? [`AMQP.${name}`, name] : [`AMQP.${name}`];

@@ -53,7 +53,7 @@ function setsDefault(file: FileFacts, { args }: Call): boolean {
   return node ? namesThisNode(node) : args.length === 1;
 }
 
-/** Whether something else than this file connects the project's own nodes. */
+/** Whether the project forms its own cluster, through node discovery or `Node.connect` in another file. */
 function hasPeers(project: ProjectFacts, path: string): boolean {
   if (runsAlone(project)) return false;
   if (project.signs.some(({ what }) => what === 'DNS_CLUSTER_QUERY' || packageOf(what)?.discovery)) return true;

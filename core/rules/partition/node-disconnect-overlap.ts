@@ -34,14 +34,14 @@ function allowsOverlap(project: ProjectFacts): boolean {
   );
 }
 
-/** `:global` takes no part in hidden connections. */
+/** Whether the project makes hidden connections, which `:global` ignores. */
 const isHidden = ({ code }: ProjectFacts): boolean => code.mayCall(':net_kernel.hidden_connect_node');
 
 const connecting = ['Node.connect', ':net_kernel.connect_node', ':net_kernel.hidden_connect_node', 'Node.start', ':net_kernel.start'];
-/** Such a module has connections of its own, or hidden ones. */
+/** Returns the modules that open connections or start distribution. They are assumed to disconnect only their own or hidden connections. */
 const modulesThatConnect = onceFor((file: FileFacts) => new Set(callsTo(file, connecting).map((call) => moduleOf(file, call))));
 
-/** A strategy of libcluster disconnects nodes that discovery no longer names. */
+/** Whether the call is in a libcluster strategy, whose job includes disconnecting nodes that discovery no longer lists. */
 function isStrategy(file: FileFacts, call: Call): boolean {
   const module = moduleOf(file, call);
   return module !== undefined && [...module.behaviours, ...module.uses.map((use) => use.module)].includes(strategyBehaviour);

@@ -38,7 +38,10 @@ export default {
   },
 } satisfies Rule;
 
-/** What adds the node in both clauses, where the one for `:nodedown` does nothing else with it. */
+/**
+ * Returns the expression that adds the node in both clauses, if every use of the node in the `:nodedown` clause also occurs in the
+ * `:nodeup` clause.
+ */
 function copiedAddition(file: FileFacts, down: EventPattern, up: EventPattern): { readonly down: Expr; readonly up: Expr } | undefined {
   const [downClause, upClause] = [down.clause, up.clause];
   const [downNode, upNode] = [down.tuple.items[1], up.tuple.items[1]];
@@ -54,7 +57,7 @@ function copiedAddition(file: FileFacts, down: EventPattern, up: EventPattern): 
 /** The `receive`, `case` or function that a clause belongs to. */
 const holderOf = (file: FileFacts, clause: Clause) => parentOf(file, clause) ?? functionClauseOf(file, clause)?.def;
 
-/** What is given the node: the calls, tuples, lists, … that directly hold it, without those that only look at it. */
+/** Returns the calls, tuples, lists and other expressions that use the node directly, except those that only test or log it. */
 function takersOf(file: FileFacts, clause: Clause, node: Variable): readonly Expr[] {
   return [...descendants(clause.body)].flatMap((e) => {
     const parent = isVariable(e, node.name) ? parentOf(file, e) : undefined;
@@ -71,7 +74,7 @@ function looks(e: Expr): boolean {
   return e.name.endsWith('?') || /^(?:Logger|IO|:logger)$/.test(e.module ?? '') || /^(?:inspect|to_string)$/.test(e.name);
 }
 
-/** Whether it adds the node to a ring, or to `nodes`: another list may be of those that are gone. */
+/** Whether `e` adds the node to a hash ring or to `nodes`. A list with another name may hold the nodes that are down. */
 function addsTo(file: FileFacts, e: Expr, node: string): boolean {
   if (e.kind === 'call' && e.module !== 'MapSet') return calledName(e).endsWith('Ring.add_node') && isVariable(e.args[1], node);
   return children(e).some(isKept) && removalOf(file, e, node) !== undefined;
@@ -79,7 +82,7 @@ function addsTo(file: FileFacts, e: Expr, node: string): boolean {
 
 const isKept = (e: Expr | undefined): boolean => (e?.kind === 'variable' || e?.kind === 'field') && e.name === 'nodes';
 
-/** Whether two expressions are the same code, where one variable has another name. */
+/** Whether two expressions are the same code after `rename` is applied to the variables of `a`. */
 function alike(file: FileFacts, a: Expr, b: Expr, rename: (name: string) => string): boolean {
   if (a.kind !== b.kind) return false;
   if (a.kind === 'variable' && b.kind === 'variable') return rename(a.name) === b.name;

@@ -35,7 +35,7 @@ export default {
   },
 } satisfies Rule;
 
-/** Whether all that the clause does is to log and to greet the new node, so that there is nothing to clear when it goes. */
+/** Whether the clause only logs, reads or messages the new node, so there is nothing to clean up on `:nodedown`. */
 function keepsNothing(file: FileFacts, { tuple, clause }: EventPattern): boolean {
   const states = functionClauseOf(file, tuple)?.clause.patterns.slice(1) ?? [];
   const node = tuple.items[1];
@@ -46,5 +46,5 @@ function keepsNothing(file: FileFacts, { tuple, clause }: EventPattern): boolean
   return isUnchanged && callsBelow(clause.body).every((e) => reads.test(calledName(e)) || doesAny(e, 'reads rows') || greets(e));
 }
 
-/** Functions after which everything is as before. */
+/** Matches calls that are assumed to leave no state behind. */
 const reads = /^(?:Logger|IO|:telemetry|:logger|Process)\.|^Kernel\.(?:node|self|inspect|to_string)$|^Node\.self$/;

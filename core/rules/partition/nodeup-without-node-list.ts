@@ -55,7 +55,7 @@ interface Kept {
   readonly field?: string;
 }
 
-/** The clause for `:nodeup` that puts the node into the state, and the field; none where the state is the collection itself. */
+/** Finds where a `:nodeup` clause adds the node to the state. `field` is undefined if the state itself is the collection. */
 function keptBy(file: FileFacts, module: ModuleDef): Kept | undefined {
   for (const { tuple, clause, event } of eventPatternsOf(file, module)) {
     const node = tuple.items[1];
@@ -77,7 +77,7 @@ function keptBy(file: FileFacts, module: ModuleDef): Kept | undefined {
 const isCollection = (e: Expr): boolean => e.kind === 'list' || isAdding(e) || (e.kind === 'binary' && e.operator === '++');
 const isAdding = (e: Expr): boolean => e.kind === 'call' && calledName(e) === 'MapSet.put';
 
-/** What `init/1` begins with, where it is empty and nothing else in the function may ask for the nodes. */
+/** Returns the empty collection that `init/1` starts with. Undefined if the state uses a local function, which may list the nodes. */
 function startOf(file: FileFacts, init: FunctionClause, field: string | undefined): Expr | undefined {
   const [result, other] = resultsOf(init.clause.body);
   const state = tupleItems(result, 2)[1];

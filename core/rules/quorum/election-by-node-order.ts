@@ -63,7 +63,7 @@ export default {
         message,
         ...((!decidesWhoLeads(file, e) || picksWhoWelcomes(file, e)) && { severity: 'info' }),
         ...related(pick, range),
-        // A cluster that is still forming has no majority to welcome its next node.
+        // No suggestion for a pick that handles a joining node: a cluster that is still forming has no majority.
         suggestions: () => (picksWhoWelcomes(file, e) ? [] : firstNodeSuggestions(file, e, pick, project)),
       };
     }
@@ -72,7 +72,7 @@ export default {
       const pick = pickBehind(file, value, scope.code);
       if (!pick || reported.has(pick.at.id) || reported.has(pick.collection.id)) continue;
       reported.add(pick.at.id);
-      // Only its name says that it leads.
+      // Only `info`: nothing but the value's name suggests that it is a leader.
       yield {
         range: pick.at.range,
         message,
@@ -87,13 +87,13 @@ export default {
 const message =
   'Leader picked from the visible nodes: each side of a partition picks its own. Require replies from a majority of all nodes, or use consensus.';
 
-/** Then `election-without-quorum` reports the election, with the same remedy. */
+/** Whether `e` controls a takeover. `election-without-quorum` reports those, with the same suggestions. */
 const decidesTakeover = (file: FileFacts, e: Expr): boolean =>
   waysToClaims(file).some(({ path }) =>
     path.some((site) => conditionsOf(file, site).some(([condition]) => ingredientsOf(file, condition).includes(conditionOf(e) ?? e))),
   );
 
-/** States, and items of states, that the callbacks call the leader. */
+/** Returns writes of a whole state, or of a tuple item in it, that callbacks bind to a name like `leader`. */
 const leadersWithoutKey = (file: FileFacts): readonly Write[] =>
   file.modules
     .filter((module) => isProcess(module) && exprsIn(file, module).some((e) => e.kind === 'variable' && namesLeader(e.name)))
@@ -101,7 +101,7 @@ const leadersWithoutKey = (file: FileFacts): readonly Write[] =>
       writesIn(module, file).filter(({ place }) => /^(?:whole|item)$/.test(place.kind) && namesOf(module, place).some(namesLeader)),
     );
 
-/** The pick with which this node, or this process, is compared. */
+/** Returns the node pick that `e` compares with `node()` or `self()`. */
 function comparedPick({ file, code }: Scope, e: Binary): Pick | undefined {
   if (!/^[!=]==?$/.test(e.operator) || [e.left, e.right].some(({ kind }) => /^(?:atom|integer|string|list)$/.test(kind))) return undefined;
   for (const [one, other] of bothOrders(e)) {
@@ -111,7 +111,7 @@ function comparedPick({ file, code }: Scope, e: Binary): Pick | undefined {
   return undefined;
 }
 
-/** `node(pid) == node()`, where the process is also called: that asks where it runs. */
+/** Matches `node(pid)` where `pid` has other uses. Comparing that with `node()` tests where the process runs, not who leads. */
 function asksForPlace(file: FileFacts, e: Expr): boolean {
   const value = definitionOf(file, e);
   const pid = value.kind === 'call' && value.name === 'node' ? value.args[0] : undefined;
@@ -125,7 +125,10 @@ function decidesWhoLeads(file: FileFacts, e: Expr): boolean {
   return own !== undefined && [own, ...callingClausesOf(file, own.def)].some(namesRole);
 }
 
-/** A function that is handed on at `:nodeup` alone picks who deals with the new node. Nobody takes over when one is lost. */
+/**
+ * Whether `e` is in a closure that runs on `:nodeup` but not on `:nodedown`. It then picks who handles a joining node, and causes no
+ * failover.
+ */
 const picksWhoWelcomes = (file: FileFacts, e: Expr): boolean =>
   [...ancestorsOf(file, e)].some(({ kind }) => kind === 'fn') && runsOnMessage(file, e, 'nodeup') && !runsOnMessage(file, e, 'nodedown');
 

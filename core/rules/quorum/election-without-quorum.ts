@@ -22,7 +22,7 @@ export default {
   hasSuggestions: true,
   triggers: {
     parts: ['lead', 'master', 'primary', 'coordinator', 'elect', 'standby', 'failover'],
-    // Primary keys and selects are in every second file.
+    // The parts alone would match `primary_key` and `select`, which are very common.
     pattern:
       /(?<![a-z-])(?:leader(?:ship)?|master|coordinator)(?![a-z-])|(?:[:.@]|(?:become|promote|assume|announce|register|set|as|is)_\w{0,30})primary\b|primary(?:_node|\?)?[:)]|\blead\(|:standby\b|:leading\b|Elect(?:or|ion)|Standby|Failover|Leader|Master\b|Coordinator\b/,
   },
@@ -38,7 +38,7 @@ export default {
         cause: electionOf(file, claim),
         silencedBy: guardOfClaim(besides, claim) ?? guardOfRole(besides, module) ?? loopbackClusterOf(project),
         message: `Leader elected by a \`:global\` name: each side of a partition registers its own. ${isPair ? 'A majority of two replicas needs both: use a lease, or run three.' : 'Lead only while a majority of all nodes replies, or use consensus.'}`,
-        // With its own resolver, a pair has chosen to go on alone and to settle it afterwards.
+        // Two replicas with a custom resolver have chosen to stay available and to reconcile afterwards.
         ...(isPair && registration.args.length > 2 && { severity: 'info' }),
         suggestions: () => nameRaceSuggestions(file, race, project),
       };
@@ -79,7 +79,7 @@ export default {
   },
 } satisfies Rule;
 
-/** A module holds one election for each role: `db_leader` and `cache_leader` are two. */
+/** Returns a key for the claim's election, one per module and role: `db_leader` and `cache_leader` are separate. */
 function electionOf(file: FileFacts, claim: Expr): string {
   const key = firstFound(exprsRunBy(file, [claim]), (e) => claimedField(file, e))?.key ?? '';
   return `${moduleOf(file, claim)?.name} ${/^(?!is_|am_|i_am_|current_)(\w+)_(?:leader|master|primary|coordinator)/.exec(key)?.[1] ?? ''}`;

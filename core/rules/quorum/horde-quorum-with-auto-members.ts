@@ -16,7 +16,7 @@ export default {
   triggers: { words: ['UniformQuorumDistribution', 'set_members', 'members'], pattern: /\bHorde\b/ },
 
   *check(file, { project }) {
-    // Horde itself has to offer what its users should not ask for.
+    // Skip Horde's own source, which has to implement these options.
     if (project?.apps.some((app) => app.name === 'horde')) return;
     const supervisors = startsOf('Horde.DynamicSupervisor', { file, project });
     const quorate = supervisors.filter(({ given }) => given.distribution_strategy?.constants.includes(quorumStrategy));

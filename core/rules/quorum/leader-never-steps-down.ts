@@ -22,7 +22,7 @@ export default {
 
   *check(file, { project }) {
     const scope: Scope = { file, code: codeAround(file, project) };
-    // A lock or a lease ends a leadership in a way of its own.
+    // Locks and leases count as guards here, because they end a leadership by themselves.
     const locks: Scope = { ...scope, except: ['quorum check'] };
     for (const module of file.modules) {
       const gates = gatesWithoutStepDown(file, module);
@@ -44,7 +44,7 @@ export default {
   },
 } satisfies Rule;
 
-/** A guard in another file that decides whether one of the targets is stopped or called. */
+/** Finds a guard in another file that decides whether one of the `wanted` targets is stopped or called. */
 function watcherOf(scope: Scope, wanted: readonly string[]): Related | undefined {
   const actions = scope.code.gather([/quor(?:um|ate)|majority|Node\.list/], actionsIn).filter(({ path }) => path !== scope.file.path);
   const watching = actions.filter(({ targets }) => targets.some((target) => wanted.includes(target)));

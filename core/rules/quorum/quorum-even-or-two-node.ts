@@ -24,7 +24,7 @@ export default {
   },
 
   *check(file, { project }) {
-    // What a manifest says is reported there.
+    // A size set in a manifest is reported there, by `checkProject`.
     const size = project?.clusterSize && !isManifest(project.clusterSize.path) ? project.clusterSize : undefined;
     for (const { range, voters } of electoratesIn(file)) {
       if (voters !== undefined) yield* findings(voters, range);
@@ -33,7 +33,7 @@ export default {
   },
 
   *checkProject(project) {
-    // The manifests are read already, the code need not be.
+    // Test the manifests first: they are already parsed, and the code may not be.
     if (!project.replicas.some(({ kind, count }) => kind === 'StatefulSet' && count % 2 === 0)) return;
     const size = project.clusterSize;
     if (!size || !isManifest(size.path) || size.size % 2 !== 0) return;
@@ -44,13 +44,13 @@ export default {
   },
 } satisfies Rule;
 
-/** Who votes, where a majority of them decides; without a number where the code leaves it open. */
+/** A group of voters that decides by majority. `voters` is undefined if the code does not show their number. */
 interface Electorate extends Place {
   readonly voters: number | undefined;
 }
 
 function electoratesIn(file: FileFacts): readonly Electorate[] {
-  // A developer's two nodes are no cluster.
+  // Two nodes in development or tests are not a production cluster.
   if (/(?:^|\/)config\/(?:dev|test)\.exs$/.test(file.path)) return [];
   const found: Electorate[] = [];
   const add = (range: Range, voters: number | undefined): void => void found.push({ path: file.path, range, voters });

@@ -63,7 +63,7 @@ function isAddedTo(file: FileFacts, use: Expr): boolean {
   return parent !== undefined && operationOf(parent)?.name === '+';
 }
 
-/** Names of the number of all nodes. */
+/** Matches names for the total number of nodes. */
 const clusterSize = /^(?:cluster_size|total_nodes)$/;
 
 const namesSize = (name: string): boolean => clusterSize.test(name) || namesQuorum(name);
@@ -71,7 +71,7 @@ const namesSize = (name: string): boolean => clusterSize.test(name) || namesQuor
 /** A count of the other nodes where one of all nodes is needed. */
 interface CountWithoutSelf {
   readonly count: Expr;
-  /** What the comparison has to become besides, once this node is counted. */
+  /** The new comparison operator, if it must also change once this node is counted. */
   readonly operator?: string;
 }
 
@@ -82,7 +82,7 @@ function countWithoutSelf(file: FileFacts, e: Binary): CountWithoutSelf | undefi
     const { count } = comparison;
     if (!countsNodesWithoutSelf(file, count) || shrinkingSourceOf(file, actualTotal(file, comparison))) return undefined;
     if (needsOnly(comparison, 'majority') || needsOnly(comparison, 'over')) return { count };
-    // Of the others `div(n, 2)` are right; `n / 2` asks for one too many of an odd number.
+    // Requiring `div(n, 2)` of the other nodes is correct, but `n / 2` requires one too many if `n` is odd.
     const operator = oppositeAtEquality(comparison);
     return needsOnly(comparison, 'half') && !isWhole(comparison.bound) && operator !== undefined ? { count, operator } : undefined;
   }

@@ -43,7 +43,7 @@ const causes = {
   removed: 'This removes a node that is no longer visible.',
 };
 
-/** The `if`s of a clause, by each expression from which their condition is computed. */
+/** Maps each expression to the clause's `if`s whose condition depends on it. */
 const branchesByInput = onceFor((clause: FunctionClause, file: FileFacts) => {
   const branches = new Map<Expr, If[]>();
   for (const e of exprsIn(file, clause))

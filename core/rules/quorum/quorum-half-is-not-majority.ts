@@ -55,7 +55,7 @@ export default {
     for (const quorum of namedQuorumsIn(file)) {
       const { bound, total, name, value } = quorum;
       if (compared.has(bound.id) || isQuorum(total) || others.test(name.split('_').at(-1) ?? '') || !needsOnly(quorum, 'half')) continue;
-      // Someone may ask for more than this number.
+      // As an operand the half may be used correctly, as in `count > half`.
       if (quorum.uses().some((use) => isOperand(parentOf(file, use)))) continue;
       const message = messageFor(shortName(file, total, 'members'));
       const uses = usesOfNumber(file, bound, context.project);
@@ -81,10 +81,10 @@ function whyHalfIsEnough(file: FileFacts, comparison: QuorumComparison): string 
   return decidesTies(file, comparison) ? 'The same function also checks for more than half.' : undefined;
 }
 
-/** Half of those who have to agree anyway: `div(quorum_size(n), 2)` decides about an early step, not in their place. */
+/** Whether the total is itself a quorum. `div(quorum_size(n), 2)` is a threshold for an early step, and does not replace the quorum. */
 const isQuorum = (total: Expr): boolean => ['quorum', 'majority'].some((word) => wordsOf(total).has(word));
 
-/** Whether reaching half only ends in an error. To ask for more would let both sides of a tie through. */
+/** Whether reaching half only leads to an error. Requiring more would then let both sides of a tie proceed. */
 function halfIsRefused(file: FileFacts, { expr, refuses }: QuorumComparison): boolean {
   const parent = parentOf(file, expr);
   if (parent?.kind === 'if' && parent.condition === expr) return fails(refuses ? parent.alternative : parent.consequent);
@@ -96,7 +96,10 @@ function fails(branch: Expr | undefined): boolean {
   return ends.every((end) => isAtom(end, 'error') || (end?.kind === 'call' && end.name === 'raise'));
 }
 
-/** Whether somebody may need the answer for exactly half: he asks something else of the votes as well, or chooses among several cases. */
+/**
+ * Whether other code may depend on the result for exactly half: it runs another test on the votes, or uses the result in a `case` or
+ * `cond`.
+ */
 function tellsCasesApart(file: FileFacts, comparison: QuorumComparison, { project }: Context): boolean {
   const { expr, refuses } = comparison;
   for (const other of quorumComparisonsIn(file)) {
@@ -110,14 +113,16 @@ function tellsCasesApart(file: FileFacts, comparison: QuorumComparison, { projec
   return project?.code.gatherCalling(name, weighedIn).some(({ path, names }) => path !== file.path && names.includes(name)) ?? false;
 }
 
-/** The functions whose answers choose a case; all that a file calls if it counts a quorum itself. */
+/**
+ * Returns the called functions whose result selects a `case` or `cond` branch, or all of them if the file has its own quorum comparison.
+ */
 function weighedIn(file: FileFacts) {
   const counts = quorumComparisonsIn(file).length > 0;
   const names = [...file.calls].flatMap(([name, calls]) => (counts || calls.some((call) => choosesCase(file, call)) ? name : []));
   return [{ path: file.path, names }];
 }
 
-/** Whether an answer is a condition of a `cond`, or what a `case` looks at. */
+/** Whether the value is part of a `cond` condition or a `case` subject. */
 function choosesCase(file: FileFacts, answer: Expr): boolean {
   for (const [e, below] of stepsUpFrom(file, answer)) {
     if (e.kind === 'clause' && e.body === below) return false;
@@ -126,10 +131,10 @@ function choosesCase(file: FileFacts, answer: Expr): boolean {
   return false;
 }
 
-/** Half is enough of a count that leaves out this node. A name only suggests that, so it lowers the finding. */
+/** Matches words that suggest a count without this node, for which half is enough. A name is no proof, so it only lowers the severity. */
 const others = /^(?:followers?|others?|remotes?|peers?|neighbou?rs?|rest|backups?|slaves?)$/;
 
-/** A comment on the line or the line above that says the counting node is left out. */
+/** Whether a comment on this line or the one above states that the count excludes this node. */
 function commentSaysOthers(file: FileFacts, e: Expr): boolean {
   const lineStart = file.text.lastIndexOf('\n', e.range.start - 1);
   const above = file.text.lastIndexOf('\n', lineStart - 1);
@@ -143,7 +148,7 @@ function commentSaysOthers(file: FileFacts, e: Expr): boolean {
   );
 }
 
-/** Whether a function that asks it also asks for more than half of the same number: then it decides a tie by itself, on purpose. */
+/** Whether a function that uses this comparison also tests the same count for a majority, and so handles ties on purpose. */
 function decidesTies(file: FileFacts, comparison: QuorumComparison): boolean {
   return quorumComparisonsIn(file).some(
     (other) => needsOnly(other, 'majority') && countsTheSame(file, other, comparison) && askedByOne(file, other, comparison),
@@ -156,13 +161,13 @@ function countsTheSame(file: FileFacts, one: QuorumComparison, other: QuorumComp
   return written(one) === written(other);
 }
 
-/** Whether one function asks both, by itself or through those that hold them. */
+/** Whether one function uses both comparisons, directly or through a call. */
 function askedByOne(file: FileFacts, one: QuorumComparison, other: QuorumComparison): boolean {
   const asking = askersOf(file, one.expr);
   return [...askersOf(file, other.expr)].some((def) => asking.has(def));
 }
 
-/** The function in which an expression stands, and those that call it. */
+/** Returns the function that contains `e`, and its callers. */
 function askersOf(file: FileFacts, e: Expr): ReadonlySet<FunctionDef | undefined> {
   const def = functionClauseOf(file, e)?.def;
   return new Set([def, ...(def ? callingClausesOf(file, def).map((caller) => caller.def) : [])]);

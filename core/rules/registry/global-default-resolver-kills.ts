@@ -38,7 +38,7 @@ function finding(range: Finding['range'], end: Related | undefined): Finding {
   };
 }
 
-/** What shows that the process counts on being stopped in order. */
+/** Returns evidence that the process relies on a clean shutdown: work in `terminate/2`, or trapped exits. */
 function cleanEndOf(file: FileFacts, module: ModuleDef): Related | undefined {
   const terminate = findFunction(module, 'terminate', 2);
   if (terminate?.clauses.some(({ clause }) => !statementsOf(clause.body).every(isPlain))) {
@@ -48,5 +48,5 @@ function cleanEndOf(file: FileFacts, module: ModuleDef): Related | undefined {
   return trap && { message: 'Trapping exits does not stop a `:kill` signal.', range: trap.range };
 }
 
-/** Nothing is done: `:ok`, or only something is logged. */
+/** Whether the statement is only an atom, a variable or a log call. */
 const isPlain = (e: Expr): boolean => e.kind === 'atom' || e.kind === 'variable' || isLogging(e);

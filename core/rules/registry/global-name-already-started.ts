@@ -55,7 +55,7 @@ export default {
 
 function judged(file: FileFacts, start: NamedStart, taken: TakenAnswer, { project }: Context): Finding | undefined {
   const module = start.clause.def.module.name;
-  // That the pid of another process is taken says that the name is no process’s own, however it is made.
+  // Code that returns the existing pid expects the name to be shared, however the name is built.
   const shared =
     isSharedClusterName(file, start.name) ?? (taken.kind === 'foreign' && !isOfThisNode(file, start.name) ? 'given' : undefined);
   if (shared === undefined) return undefined;
@@ -86,9 +86,9 @@ function judged(file: FileFacts, start: NamedStart, taken: TakenAnswer, { projec
         silencedBy,
       };
     }
-    // Under a wrapper that starts it on one node.
+    // The module runs only under a singleton wrapper, or in tests.
     if (children.length === 0 && project?.children.has(module)) return undefined;
-    // Nobody but a supervisor, perhaps one of those who use the package, calls `start_link`.
+    // If the project never calls `start_link`, assume that a supervisor does, perhaps in a project that uses this package.
     if (taken.kind === 'foreign') {
       const isSupervised = !project?.code.mayCall(`${module}.start_link`);
       return {
@@ -107,10 +107,10 @@ function judged(file: FileFacts, start: NamedStart, taken: TakenAnswer, { projec
     if (handler) silencedBy = { ...handler, message: 'This clause takes `:already_started` from this start.' };
   }
   const isPlain = taken.kind === 'error' && (everywhere !== undefined || restartOf(start.clause.def.module) !== 'temporary');
-  // What names the module without listing it as a child may start it on one node.
+  // Code that mentions the module without listing it as a child may start it on one node only.
   const isStartedUnseen = !everywhere && project?.code.isNamedElsewhere(module);
   const severity = weightOf(isPlain && !isStartedUnseen ? start.name.registry : undefined, everywhere !== undefined, project, condition);
-  // Other callers of `start_link` would take the task for the process.
+  // Direct callers of `start_link` would mistake the standby task for the process.
   const suggestions = () => (everywhere || !project?.code.mayCall(`${module}.start_link`) ? standby() : []);
   if (taken.kind === 'foreign') return { range: taken.at.range, severity, message: foreign, related, suggestions, silencedBy };
   return {
@@ -136,7 +136,10 @@ function excuseOf(file: FileFacts, { clause, name }: NamedStart, project: Projec
 
 const nameInputs = defineFlow('inputs of a process name', { crosses: ['result', 'caller', 'argument'] });
 
-/** Starts outside `start_link` whose caller crashes if the name is taken. Those after a lookup are left to `registry-check-then-act`. */
+/**
+ * Reports starts outside `start_link` whose caller crashes if the name is taken. Starts after a lookup are left to
+ * `registry-check-then-act`.
+ */
 function* assertedStarts(file: FileFacts, { project }: Context): Iterable<Finding> {
   const code = codeAround(file, project);
   for (const call of [...file.calls.values()].flat()) {
@@ -159,7 +162,10 @@ function* assertedStarts(file: FileFacts, { project }: Context): Iterable<Findin
   }
 }
 
-/** A name of `:global` is taken on every second node. The other registries may have no members, so there the deployment has to show one. */
+/**
+ * A `:global` name conflicts as soon as there is a second node. Other registries may not span nodes, so they get a warning only if the
+ * deployment runs several.
+ */
 function weightOf(
   registry: string | undefined,
   isChild: boolean,
@@ -179,16 +185,16 @@ function startedHere(condition: StartCondition | undefined): string {
 const foreign =
   'Remote pid returned to a local supervisor: when this node shuts down, it stops the process on the other node. Do not return the existing pid as the child.';
 
-/** What becomes of a supervisor that starts the process on demand, when two nodes have started it. */
+/** Describes what happens to an on-demand supervisor when two nodes have started the same process. */
 function dies({ kind }: Pick<TakenAnswer, 'kind'>, { isTakenOver }: StartedChild, registry: string): Pick<Finding, 'message' | 'severity'> {
-  // What to do depends on those who start it and use the answer.
+  // Only `info`: the right change depends on how the callers use the start's result.
   const severity = 'info' as const;
   if (kind === 'foreign') return { severity, message: foreign };
   const loser = `Restart loop after a name conflict: \`${registry}\` stops the duplicate, its restarts fail, and the supervisor exits.`;
   return { severity, message: `${loser} ${isTakenOver ? 'Return `:ignore` if the name is taken.' : 'Use `restart: :temporary`.'}` };
 }
 
-/** Children that are given their name where they are listed: `{MyApp.Counter, name: {:global, :counter}}`. */
+/** Reports child specs that pass a cluster-wide name: `{MyApp.Counter, name: {:global, :counter}}`. */
 function* namedChildren(file: FileFacts, project: ProjectFacts): Iterable<Finding> {
   for (const e of file.exprs) {
     if (e.kind !== 'tuple' || e.items.length !== 2) continue;
@@ -204,13 +210,13 @@ function* namedChildren(file: FileFacts, project: ProjectFacts): Iterable<Findin
       yield { range: value.range, ...dies({ kind: 'error' }, started, name.registry), designKind: 'entity' };
     }
     if (!child || shared !== 'same') continue;
-    // Where the module is started in other ways too, those callers would get the task.
+    // If the module is also started elsewhere, those callers would get the standby task.
     const isOnlyStart = project.children.get(module.name)?.length === 1 && !project.code.mayCall(`${module.name}.start_link`);
     const standby = isOnlyStart ? described(file, project.code, module.name, standbyIn) : undefined;
     const edits = standby?.edits.map((edit) => placedIn(file, standby.path, edit)) ?? [];
     yield {
       range: value.range,
-      // Where no second node can join, one note says it for the whole list.
+      // If no second node can join, merge the findings for all children into one.
       ...((runsAlone(project) || isUnreachable(project)) && { cause: `children of ${moduleOf(file, e)?.name}` }),
       severity: name.isConditional ? 'info' : weightOf(name.registry, true, project, startConditionOf(project, child)),
       suggestions: () => (standby ? suggestTemplate(standby, ...edits) : []),

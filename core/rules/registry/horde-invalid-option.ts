@@ -74,14 +74,14 @@ function adviceFor(name: string, known: readonly string[]): string | undefined {
   return meant === undefined ? ignoredOptions[name] : `Rename it to \`${meant}\`.`;
 }
 
-/** `shutdown` and `restart` say something that belongs elsewhere, so they are not removed. */
+/** Suggests removing or renaming an ignored option. `shutdown` and `restart` are kept, because they need to be moved elsewhere. */
 function unreadSuggestions(file: FileFacts, name: string, range: Range, unset: readonly string[]): readonly Suggestion[] {
   if (name in ignoredOptions) return name === 'partitions' ? suggestFix('Remove partitions', removeItem(file.text, range)) : [];
   const meant = file.text.startsWith(`${name}:`, range.start) ? nearest(name, unset) : undefined;
   return meant ? suggestFix(`Change to ${meant}`, replace({ start: range.start, end: range.start + name.length }, meant)) : [];
 }
 
-/** Every mention of `Horde.Supervisor`: in calls, children and `use`. */
+/** Reports each use of the old name `Horde.Supervisor`: in calls, child specs and `use`. */
 function* renamed(file: FileFacts, { project }: Context): Iterable<Finding> {
   const old = 'Horde.Supervisor';
   if (codeAround(file, project).moduleNamed(old)) return;

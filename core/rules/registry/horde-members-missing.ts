@@ -18,7 +18,7 @@ export default {
     for (const start of [...startsOf('Horde.Registry', around), ...startsOf('Horde.DynamicSupervisor', around)]) {
       if (start.path !== file.path || !start.hasAllOptions || isElsewhere(start) || start.given.members) continue;
       const name = start.given.name?.constants[0];
-      // Somewhere the members of this name, or of one that is not known, are set.
+      // Look for code that sets the members of this name, or of an unknown name.
       const setter = setters.find(({ given }) => !name || (given[0]?.constants[0] ?? name) === name);
       const isRegistry = start.what === 'Horde.Registry';
       const other = withMembers(isRegistry ? 'Horde.DynamicSupervisor' : 'Horde.Registry', around);
@@ -32,7 +32,7 @@ export default {
   },
 } satisfies Rule;
 
-/** An `init` outside a module that says `use`: its other options were not gathered. */
+/** Whether this is an `init` call in a module without `use`, for which the other options were not collected. */
 const isElsewhere = ({ callback, isComplete }: StartSite): boolean => callback !== undefined && isComplete;
 
 const alone = {
@@ -48,7 +48,7 @@ const halfJoined = {
     'Horde supervisor without `members`: the registry spans the cluster, but no node takes over the children of a node that goes down. Pass `members: :auto`.',
 };
 
-/** Where a Horde of this kind follows the nodes. */
+/** Finds a start of the Horde module with `members: :auto`. */
 function withMembers(module: string, around: Around): Related | undefined {
   const all = startsOf(module, around).flatMap(({ given }) => given.members ?? []);
   const members = all.find(

@@ -35,7 +35,10 @@ export default {
   },
 } satisfies Rule;
 
-/** Whether more comes in than what is sent to its name: a topic, a connection. Without its name such a process goes on working; any other is idle. */
+/**
+ * Whether the process subscribes or connects to something. It then keeps working after it loses its name, while any other process goes
+ * idle.
+ */
 const hearsOthers = (file: FileFacts, module: ModuleDef): boolean =>
   exprsIn(file, module).some((e) => e.kind === 'call' && /^(?:subscribe|connect)$/.test(e.name));
 
@@ -47,10 +50,12 @@ function relatedTo(registration: Expr, taker: FunctionClause | undefined): reado
   ];
 }
 
-/** `{:EXIT, from, {:name_conflict, key, registry, winner}}` */
+/** The shape of `{:EXIT, from, {:name_conflict, key, registry, winner}}`. */
 const conflict = ['EXIT', undefined, ['name_conflict', undefined, undefined, undefined]];
 
-/** It has a guard, names the conflict, stops, or does something else than to go on. */
+/**
+ * Whether the clause seems to handle the conflict: it has a guard, matches the reason's tag, or may return something other than `:noreply`.
+ */
 function isHandled({ clause }: FunctionClause): boolean {
   const [message] = clause.patterns;
   const reason = tupleItems(message)[2];

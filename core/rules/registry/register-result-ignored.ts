@@ -33,7 +33,7 @@ export default {
   },
 } satisfies Rule;
 
-/** A name that nobody else can have: made of a UUID, a reference or a unique integer. */
+/** Traces a name back to a unique value: a UUID, a reference or a unique integer. */
 const freshNames = defineFlow('fresh names', {
   from: (_file, e) =>
     e.kind === 'call' && (idFunctions.test(calledName(e)) || /^(?:unique_integer|make_ref|uuid\d?|strong_rand_bytes)$/.test(e.name)),
@@ -44,7 +44,7 @@ function isDropped(file: FileFacts, call: Call): boolean {
   return parent?.kind === 'for' ? isStatement(file, parent) : isUnread(file, call);
 }
 
-/** The answer is the result of one branch, and another branch results in `:error` or `{:error, …}`. */
+/** Whether the call is the result of one branch while another branch returns `:error` or `{:error, …}`. */
 function isBesideError(file: FileFacts, call: Call): boolean {
   const branch = enclosing(file, call, 'case', 'if', 'cond');
   const results = branch ? resultsOf(branch) : [];

@@ -26,12 +26,12 @@ export default {
     for (const lookup of missedLookupsIn(file, code)) {
       const { call } = lookup;
       const starts = [...lookup.calls].filter((each) => isStart(code, file, each));
-      // A later start in a helper is that of another process.
+      // After the first start, ignore those in helper functions: they start other processes.
       const isHere = (each: Call): boolean => functionClauseOf(file, each) === functionClauseOf(file, call);
       const start = starts.find((each, at) => (at === 0 || isHere(each)) && failsLoser(code, file, lookup, each));
       if (!start) continue;
       const isDirect = isLookup(call) && isHere(start);
-      // One process at a time is enough among the callers of one node.
+      // With a node-local registry, there is no race if a single process does the starting.
       const alone = lookup.registry === undefined ? ownProcessOf(file, start) : undefined;
       const who = lookup.registry === undefined ? 'callers' : 'nodes';
       const registration = isRegistration(start) ? start : registrationAfter(file, start);
@@ -55,7 +55,7 @@ export default {
   },
 } satisfies Rule;
 
-/** The last look before a start is the one that counts. */
+/** Returns the clause's last lookup before the start. */
 function lookupBefore(file: FileFacts, start: Call): Call | undefined {
   const lookups = lookupsByClause(file).get(functionClauseOf(file, start)) ?? [];
   return lookups[firstFrom(lookups, start.range.start + 1, ({ range }) => range.end) - 1];
@@ -72,16 +72,16 @@ type Lookup = ReturnType<typeof missedLookupsIn>[number];
 
 /** Whether the caller that loses the race crashes, gives up or keeps a duplicate. */
 function failsLoser(code: Code, file: FileFacts, { call, registry, branches }: Lookup, start: Call): boolean {
-  // A process without a name always starts: what counts is what becomes of its registration.
+  // An unnamed process always starts, so check how the result of its registration is handled.
   const registration = isRegistration(start) ? start : registrationAfter(file, start);
   if (registration && (isTested(file, registration) || !branchesFor(file, registration).every(({ pattern }) => isSuccess(pattern))))
     return false;
   const outcomes = outcomesOf(file, start, alreadyStarted);
-  // A supervisor wraps the error of its child, so the tag may stand deeper in a pattern.
+  // A supervisor wraps its child's error, so `:already_started` may be nested in the pattern.
   const isWrapped = patternsMatching(file, start).some((pattern) => [...descendants(pattern)].some((e) => isAtom(e, 'already_started')));
   if (isWrapped || outcomes.some(({ kind }) => kind === 'named')) return false;
   if (outcomes.some(({ kind }) => kind === 'unmatched')) return true;
-  // With `:global` a second start under the name fails, and only a process that was started without it is left over.
+  // With `:global`, a second named start just fails. Only a process that is registered after its start remains as a duplicate.
   if (isDiscarded(file, start)) return registry !== undefined && (registry !== ':global' || starterOf(file, start) !== undefined);
   // If a caller that finds the process gets an error too, the loser is no worse off.
   const test = parentOf(file, call);

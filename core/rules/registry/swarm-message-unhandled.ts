@@ -53,7 +53,7 @@ const serversIn = (file: FileFacts) =>
     };
   });
 
-/** What the first message does that the process does not take. */
+/** Returns the finding's text for the first Swarm message that the module does not handle. */
 function messageFor(module: ModuleDef): string | undefined {
   const handoff = clauseMatching(findFunction(module, 'handle_call', 3), ['swarm', 'begin_handoff'])?.clause;
   if (!handoff) {
@@ -65,7 +65,7 @@ function messageFor(module: ModuleDef): string | undefined {
   if (die ? resultsOf(die.body).every((result) => tagOf(result) === 'noreply') : !onMessage) {
     return 'Unhandled `{:swarm, :die}`: Swarm sends it to stop a duplicate process, so both copies keep running. Add a `handle_info` clause that stops.';
   }
-  // Only a process that hands its state over is told of a conflict.
+  // Swarm sends `:resolve_conflict` only to a process that hands off its state.
   const isResumed = resultsOf(handoff.body).some((result) => tagOf(tupleItems(result)[1]) === 'resume');
   if (isResumed && !clauseMatching(findFunction(module, 'handle_cast', 2), ['swarm', 'resolve_conflict', undefined])) {
     return 'Unhandled Swarm conflict: after a netsplit, the cast `{:swarm, :resolve_conflict, state}` crashes the surviving process. Add a `handle_cast` clause.';

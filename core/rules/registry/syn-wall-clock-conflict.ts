@@ -122,7 +122,7 @@ function* judged(file: FileFacts, clause: FunctionClause): Iterable<Finding> {
   }
   const endings = endingsOnEveryNode(file, clause);
   const raising = endings.find(({ call, contained }) => raisesWhenGone(call) && !contained);
-  // Two signals do no harm; where the nodes do not agree, more than that is wrong.
+  // A duplicate exit signal is harmless, so report it only if the nodes agree on the winner. Otherwise there is a worse finding.
   const agree = !own && !view && answers.length !== 1;
   const ending = raising ?? (agree ? endings[0] : undefined);
   if (!ending) return;
@@ -135,13 +135,13 @@ function* judged(file: FileFacts, clause: FunctionClause): Iterable<Finding> {
   };
 }
 
-/** Something whose value differs between the nodes: `node()`, `self()`, chance. */
+/** Whether the value differs between nodes: `node()`, `self()` or a random value. */
 function isOfThisNode(e: Expr): boolean {
   if (e.kind !== 'call') return false;
   return (/^(?:node|self)$/.test(e.name) && e.args.length === 0) || e.module === ':rand' || e.name === 'random';
 }
 
-/** A question for what this node knows of the cluster, or keeps for itself. */
+/** Whether the call reads node-local state, or this node's view of the cluster. */
 function isView(e: Expr): boolean {
   if (e.kind !== 'call') return false;
   return (
@@ -150,7 +150,7 @@ function isView(e: Expr): boolean {
   );
 }
 
-/** The comparison of the two times, where nothing else decides, not even for equal ones. */
+/** Returns the comparison of the two timestamps if it alone decides the result, with no tie-break. */
 function comparedTimes(file: FileFacts, clause: FunctionClause, deciding: readonly Expr[]): Expr | undefined {
   const isTimeOf = (e: Expr, index: number): boolean =>
     originsOf(file, e).some(
@@ -167,7 +167,7 @@ function comparedTimes(file: FileFacts, clause: FunctionClause, deciding: readon
   return isOfBoth ? only : undefined;
 }
 
-/** Whether the call may end a process: by a signal, a message or another process, or because it is not known. */
+/** Whether the call may stop a process: it signals, sends or spawns, or is not known to be harmless. */
 function mayStop(call: Call): boolean {
   if (/^(?:exit|send|spawn)/.test(call.name)) return true;
   const harmless = /^(?:Kernel|Logger|Map|Keyword|Enum|String|IO|Node|DateTime|System|:telemetry|:erlang|Process)$/;

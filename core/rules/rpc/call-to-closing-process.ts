@@ -41,7 +41,7 @@ export default {
         const closing = described(file, code, server, closingsIn);
         return closing?.requests.includes(tagIn(definitionOf(file, message))) ? closing : undefined;
       };
-      // A server's own file tells whether it stops, so no other is read for one that stays.
+      // Check the server's own file first, to avoid reading other files for a server that never stops.
       const isServer = own.functions.some(({ name, callback }) => callback && name === 'handle_call');
       if (isServer && !closingOf(own.name)) continue;
       const start = started.into(file, target, code).sources[0] ?? startBefore(file, call, target);
@@ -73,13 +73,13 @@ const isStart = (e: Expr): e is Call =>
   e.kind === 'call' &&
   (doesAny(e, 'starts child') || /^(?:(?:Dynamic)?Supervisor\.start_child|GenServer\.start(?:_link)?)$/.test(calledName(e)));
 
-/** The module that a call starts; empty where it does not say. */
+/** Returns the module that the call starts, or an empty string if unknown. */
 function moduleStartedBy(file: FileFacts, call: Call): string {
   const child = call.args[call.name === 'start_child' ? 1 : 0];
   return (child && childOf(file, definitionOf(file, child))?.module) ?? '';
 }
 
-/** Whether the function of a start also takes a process that is running already: it looks the name up, or matches `:already_started`. */
+/** Whether the function around `start` also accepts a running process: it looks up the name or matches `:already_started`. */
 function reuses(file: FileFacts, start: Call): boolean {
   const body = functionClauseOf(file, start)?.clause.body;
   return [...(body ? descendants(body) : [])].some(
@@ -92,7 +92,7 @@ const started = defineFlow<string>('processes that are found or started', {
   from: (file, e, path) => path.length > 0 && isStart(e) && reuses(file, e) && moduleStartedBy(file, e),
 });
 
-/** `ensure_started(id)` before a call by name. */
+/** Finds a call such as `ensure_started(id)` before a call to a `:via` or `:global` name. */
 function startBefore(file: FileFacts, call: Call, target: Expr) {
   const clause = functionClauseOf(file, call);
   if (!clause || !/^(?:via|global)$/.test(tagOf(definitionOf(file, target)) ?? '')) return undefined;
@@ -100,7 +100,7 @@ function startBefore(file: FileFacts, call: Call, target: Expr) {
   return start && { found: moduleStartedBy(file, start), at: { path: file.path, range: start.callee } };
 }
 
-/** The starts that a clause leads to, each with the equal calls that do. */
+/** Returns the find-or-start calls that the clause reaches, each with the textually identical calls that lead to it. */
 const startsIn = onceFor((clause: FunctionClause, file: FileFacts) =>
   [...groupBy(callsIn(file, clause), ({ range }) => textOf(file, range)).values()].flatMap((calls) => {
     const start = exprsRunBy(file, calls.slice(0, 1)).find((e): e is Call => isStart(e) && reuses(file, e));
@@ -112,15 +112,15 @@ const normalStops: Flow<true> = {
   from: (_file, e) => tagOf(e) === 'stop' && /^(?:normal|shutdown)$/.test(atomOrTagOf(tupleItems(e)[1]) ?? ''),
 };
 
-/** A stop that Redis decides, as when a lease is lost, is a failure and not the routine end of a process. */
+/** Whether a Redis reply decides the stop, as when a lease is lost. That is a failure, not a routine stop. */
 const isForced = (file: FileFacts, stop: Expr): boolean =>
   conditionsOf(file, stop).some(([condition]) =>
     exprsRunBy(file, [condition]).some((e) => e.kind === 'call' && libraryFunctionOf(e)?.commands),
   );
 
 /**
- * Where a server stops although nobody asked it to, and the requests that it handles. It does so on its timeout, on a timer of its own, and where a
- * clause chooses between stopping and going on, as when the last member leaves.
+ * For each server, returns where it stops by itself and which requests it handles. A self-stop happens on a timeout, on its own timer, or
+ * in a clause that either stops or continues, as when the last member leaves.
  */
 const closingsIn = (file: FileFacts) =>
   perModule(file, (module) => {

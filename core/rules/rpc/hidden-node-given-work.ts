@@ -50,7 +50,7 @@ export default {
   },
 } satisfies Rule;
 
-/** Functions that choose some of the nodes that they are given. */
+/** Functions that select nodes from a list. */
 const choosing = [
   'Enum.random/1',
   'Enum.take_random/2',
@@ -60,7 +60,7 @@ const choosing = [
   ...functionsThat('spreads work over nodes').map((name) => `${name}/2`),
 ];
 
-/** Functions that start something on the node that they are given, as such or as `{name, node}`. */
+/** Functions that run code on a node, passed directly or as `{name, node}`. */
 const starting = [
   ...functionsWhere(({ node }) => node !== undefined),
   'Task.Supervisor.async',
@@ -69,14 +69,14 @@ const starting = [
   'DynamicSupervisor.start_child',
 ];
 
-/** None for `:hidden` alone: then hidden nodes are meant. */
+/** Suggests listing only visible nodes. Not for `:hidden` alone, which asks for hidden nodes on purpose. */
 function visibleOnly(file: FileFacts, { args: [kinds], piped }: Call): readonly Suggestion[] {
   const written = kinds ? textOf(file, kinds.range) : '';
   if (!kinds || piped || !/:(?:connected|known|visible)/.test(written)) return [];
   return suggestFix('Exclude hidden nodes', replace(kinds.range, /:(?:this|known)/.test(written) ? '[:this, :visible]' : ''));
 }
 
-/** Only with the hosts that the configuration lists already: on made-up nodes the job would never run. */
+/** Suggests an explicit node list, but only from the configured `hosts`: with guessed names the job would never run. */
 function namedNodes(file: FileFacts, strategy: Expr, project: ProjectFacts | undefined): readonly Suggestion[] {
   const nodes = file.path.endsWith('.exs') ? tupleItems(strategy)[1] : undefined;
   const hosts = project?.config.filter((entry) => entry.keys.at(-1) === 'hosts' && isInProduction(entry)).at(-1)?.evaluated;
@@ -88,12 +88,12 @@ function namedNodes(file: FileFacts, strategy: Expr, project: ProjectFacts | und
   );
 }
 
-/** The list of which the node is an element: of `node` or `{name, node}`. */
+/** For a target `node` or `{name, node}`, returns the list that `node` is an element of. */
 function collectionFor(file: FileFacts, target: Expr | undefined): Expr | undefined {
   return collectionOf(file, tupleItems(target && definitionOf(file, target), 2)[1] ?? target);
 }
 
-/** The call that answers with hidden nodes too, where all of them are among the nodes. */
+/** Returns the call that lists hidden nodes, if its unfiltered result flows into `nodes`. */
 function hiddenAmong(file: FileFacts, nodes: Expr): Call | undefined {
   for (const origin of originsOf(file, nodes))
     if (origin.kind === 'nodes' && !origin.part && !origin.counted && isHidden(origin.at)) return origin.at;

@@ -39,7 +39,7 @@ function ignoredAt(file: FileFacts, call: Call): Range | undefined {
   return libraryFunctionOf(call)?.failures === 'pair' ? ignoredPart(parent, call) : ignoredResults(parent, call);
 }
 
-/** `{replies, _bad} = …`, or the first element taken out. */
+/** Returns where the bad nodes are discarded: `{replies, _bad} = …` or `elem(…, 0)`. */
 function ignoredPart(parent: Expr | undefined, call: Call): Range | undefined {
   const bad = parent?.kind === 'match' && parent.value === call ? tupleItems(parent.pattern, 2)[1] : undefined;
   if (bad) return isUnderscored(bad) ? bad.range : undefined;
@@ -47,7 +47,7 @@ function ignoredPart(parent: Expr | undefined, call: Call): Range | undefined {
   return parent?.kind === 'call' && index?.kind === 'integer' && index.value === 0 ? parent.callee : undefined;
 }
 
-/** Only `{:ok, value}` is taken from the list. */
+/** Returns where the code keeps only the `{:ok, value}` items of the result list. */
 function ignoredResults(parent: Expr | undefined, call: Call): Range | undefined {
   if (parent?.kind === 'arrow') return tagOf(parent.pattern) === 'ok' ? call.callee : undefined;
   if (parent?.kind !== 'call' || parent.args[0] !== call) return undefined;
@@ -56,6 +56,6 @@ function ignoredResults(parent: Expr | undefined, call: Call): Range | undefined
   return parent.module === 'Enum' && second?.kind === 'fn' && takesOnlyOk(second) ? parent.callee : undefined;
 }
 
-/** No clause is for a failure: each matches `{:ok, value}`, or takes the value whatever its tag is. */
+/** Whether no clause handles a failure: each matches `{:ok, value}` or `{_, value}`. */
 const takesOnlyOk = ({ clauses }: Fn): boolean =>
   clauses.every(({ patterns: [pattern] }) => tagOf(pattern) === 'ok' || isUnderscored(tupleItems(pattern, 2)[0]));

@@ -52,5 +52,5 @@ const isConfigured = (file: FileFacts, call: Call): boolean =>
 const catchesTimeout = (file: FileFacts, call: Call): boolean =>
   [...ancestorsOf(file, call)].some((e) => e.kind === 'try' && e.catch.some(({ patterns }) => tagOf(patterns[1]) === 'timeout'));
 
-/** What is not known is taken for no atom and no tuple of the pattern. */
+/** Converts a value to a `Shape`. An unknown part becomes `''`, which matches no atom or tuple in a pattern. */
 const shapeOf = (value: Value): Shape => (value.kind === 'tuple' ? value.items.map(shapeOf) : (keyOf(value) ?? ''));

@@ -9,9 +9,9 @@ import { isBefore } from '../../project/project';
 import { isLocal } from '../../project/usage/remote';
 import { mfaSuggestions, mfaTupleSuggestions } from './edits/named-function';
 
-/** Calls that are told what to run on another node. */
+/** Functions that take code to run on another node. */
 const running = [...functionsWhere(({ runs }) => runs !== undefined), ':erlang.spawn/2'];
-/** Tasks, which run on another node when their supervisor is `{name, node}`. */
+/** Functions that start a task on another node if the supervisor is `{name, node}`. */
 const tasks = ['Task.Supervisor.async', 'Task.Supervisor.async_nolink', 'Task.Supervisor.start_child'];
 
 export default {
@@ -52,19 +52,19 @@ function sentFunctions(file: FileFacts): readonly { readonly call: Call; readonl
   return callsTo(file, [...tasks, ...running]).flatMap((call) => {
     if (isLocal(file, call) || (tasks.includes(calledName(call)) && !isElsewhere(file, call))) return [];
     const [code, name, args] = call.args.slice(libraryFunctionOf(call)?.runs ?? 1);
-    // `:rpc.call(node, :erlang, :apply, [fn …, arguments])`
+    // Also look inside `:rpc.call(node, :erlang, :apply, [fn …, arguments])`.
     const fn = isAtom(name, 'apply') && args?.kind === 'list' ? args.items[0] : code;
     return fn && isBound(file, definitionOf(file, fn)) ? { call, fn } : [];
   });
 }
 
-/** `{name, node}`, where the node is not this one. */
+/** Whether the first argument is `{name, node}` with a node other than this one. */
 function isElsewhere(file: FileFacts, call: Call): boolean {
   const node = tupleItems(call.args[0], 2)[1];
   return node !== undefined && !mayComeFrom(file, node, 'this-node');
 }
 
-/** Whether the function belongs to one build of its module: written with `fn` or `&`, or a function of the module by its bare name. */
+/** Whether the function value is tied to one build of its module: a closure, or a local capture such as `&work/1`. */
 function isBound(file: FileFacts, e: Expr): e is Fn | Capture {
   return e.kind === 'fn' || (e.kind === 'capture' && !e.receiver && !textOf(file, e.range).includes('.'));
 }

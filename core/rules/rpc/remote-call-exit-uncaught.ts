@@ -44,7 +44,7 @@ export default {
   },
 } satisfies Rule;
 
-/** `{name, node}` with a node that comes from `Node.list()`. */
+/** Whether the call's target is `{name, node}` with a node from `Node.list()`. */
 function asksVisibleNode(file: FileFacts, call: Call): boolean {
   const target = call.args[0] && definitionOf(file, call.args[0]);
   const node = tupleItems(target, 2)[1];

@@ -5,10 +5,10 @@ import type { Rule } from '../../lint/rule';
 import { remotenessOf } from '../../project/usage/remote-targets';
 import { missingExitSuggestions } from './edits/exit';
 
-/** How a call to a process of another node exits. */
+/** The reasons with which a call to a remote process can exit. */
 const reasons = ['noproc', 'nodedown', 'timeout'] as const;
 
-/** Functions that wait for the answer of a process. */
+/** Functions that wait for a process to reply. */
 const calling = [...servers, ':gen_statem', ':gen'].map((module) => `${module}.call`);
 
 export default {
@@ -24,7 +24,8 @@ export default {
       if (e.kind !== 'try') continue;
       const [first] = exitClauses(e);
       const named = first && namedReasons(e);
-      // With both, only a timeout is left; with neither, the clauses are about something else.
+      // Report only if exactly one of the two is caught. With both, only a timeout is missing; with neither, the `catch` has another
+      // purpose.
       if (!named || named.has('noproc') === named.has('nodedown')) continue;
       const missing = reasons.filter((reason) => !named.has(reason));
       const call = callsBelow(e.body).find((each) => isRemoteCall(file, each));
@@ -50,7 +51,7 @@ function exitClauses({ catch: clauses }: Try): readonly Clause[] {
   return clauses.filter(({ patterns: [kind, reason] }) => reason && isAtom(kind, 'exit'));
 }
 
-/** The reasons that the clauses name; undefined when one of them takes any. */
+/** Returns the atoms in the exit clauses' patterns and guards. Undefined if a clause catches every exit. */
 function namedReasons(e: Try): ReadonlySet<string> | undefined {
   const named = new Set<string>();
   for (const { patterns, guard } of e.catch) {
@@ -64,7 +65,7 @@ function namedReasons(e: Try): ReadonlySet<string> | undefined {
   return named;
 }
 
-/** A call of a server on another node; of another module only where it is certainly given one. */
+/** Whether this is a server call whose target may be remote, or another module's function whose first argument is certainly remote. */
 function isRemoteCall(file: FileFacts, call: Call): boolean {
   const target: Expr | undefined = call.args[0];
   const remoteness = target && remotenessOf(file, target);

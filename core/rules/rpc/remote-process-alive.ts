@@ -52,7 +52,7 @@ export default {
       reported.set(use, {
         range: use.kind === 'call' ? use.callee : use.range,
         message: message(use, use.kind === 'call' ? use.args.length : use.arity),
-        // Few tasks are started from another node, so that `$callers` seldom names one.
+        // Only `info` for a pid from `$callers`: tasks are rarely started from another node.
         ...(source?.found === 'Process' && { severity: 'info' }),
         related: [evidence],
         suggestions: () => onOwnNodeSuggestions(file, use, [...reported.keys()], project),
@@ -62,13 +62,13 @@ export default {
   },
 } satisfies Rule;
 
-/** A plain name is looked up on this node; any other way to address a supervisor may lead to the node of the process. */
+/** Whether the supervisor is a plain, node-local name. Any other form of address may reach the process's node. */
 function isLocalName(file: FileFacts, supervisor: Expr | undefined): boolean {
   const name = supervisor && definitionOf(file, supervisor);
   return name?.kind === 'alias' || name?.kind === 'atom';
 }
 
-/** `terminate_child/2` only sends a request, which a supervisor of Horde forwards to the node of the child. */
+/** Whether the supervisor may be a Horde supervisor, which forwards the `terminate_child/2` request to the child's node. */
 function mayBeOfHorde(file: FileFacts, { args: [supervisor] }: Call, project: ProjectFacts | undefined): boolean {
   const [name] = constantsOf(supervisor && definitionOf(file, supervisor));
   const namesOf = (module: string) =>
@@ -77,7 +77,7 @@ function mayBeOfHorde(file: FileFacts, { args: [supervisor] }: Call, project: Pr
   if (distributed.includes(name)) return true;
   if (namesOf('DynamicSupervisor').includes(name)) return false;
   const starting = hordeSupervisors.map((module) => `${module}.start_child`);
-  // A name that is passed in at the start may be this one.
+  // A Horde supervisor whose name is not a constant may be this one.
   return (
     callsTo(file, starting).some(({ args: [other] }) => other && supervisor && sameValue(file, other, supervisor)) ||
     hordeSupervisors.some((module) => startsOf(module, { project, file }).some(({ given }) => !given.name?.constants[0]))
@@ -105,7 +105,7 @@ function evidenceFor(file: FileFacts, pid: Expr, project: ProjectFacts | undefin
   return pid.kind === 'field' ? nodesOfRecord(file, pid) : undefined;
 }
 
-/** A server that has a name on its own node is called by that name: what it puts into a registry of Horde is data. */
+/** Whether the Horde registration only stores data: the server also has a local name, by which it is called. */
 function keepsData(file: FileFacts, registration: Expr): boolean {
   if (registration.kind !== 'call' || registration.module !== hordeRegistry) return false;
   return callsTo(file, ['GenServer.start_link']).some(
@@ -113,7 +113,7 @@ function keepsData(file: FileFacts, registration: Expr): boolean {
   );
 }
 
-/** A part of `{tag, pid}` that a callback takes, where the project broadcasts a message of that tag to all nodes. */
+/** If the pid comes from a `{tag, pid}` message to `handle_info/2`, finds a cluster-wide broadcast with that tag. */
 function broadcastOf(file: FileFacts, pid: Expr, project: ProjectFacts | undefined): Related | undefined {
   const [origin] = originsOf(file, pid);
   if (origin?.kind !== 'parameter' || origin.index !== 0 || !origin.clause.def.callback?.endsWith('.handle_info/2')) return undefined;
@@ -134,7 +134,7 @@ const listsOfNodes = onceFor((about: FunctionClause | FileFacts, file: FileFacts
   exprsIn(file, about).filter((e): e is Field => e.kind === 'field' && e.name === 'nodes'),
 );
 
-/** `node() in job.nodes`, beside `job.pid`: the record is one of several nodes, and its process on any of them. */
+/** For `job.pid`, finds a check such as `node() in job.nodes`, which shows that the process may be on another node. */
 function nodesOfRecord(file: FileFacts, pid: Field): Related | undefined {
   const clause = functionClauseOf(file, pid);
   for (const e of listsOfNodes(clause ?? file, file)) {
@@ -148,7 +148,7 @@ function nodesOfRecord(file: FileFacts, pid: Field): Related | undefined {
   return undefined;
 }
 
-/** Whether the project starts registries of Horde and gives none of them members: then each node has its own, with only its own processes. */
+/** Whether the project's Horde registries all lack `members`, so that each holds only local processes. */
 function areRegistriesAlone(project: ProjectFacts): boolean {
   const alone = startsOf(hordeRegistry, { project }).map(({ callback, isComplete, given }) => !callback && isComplete && !given.members);
   return alone.length > 0 && alone.every(Boolean) && !joining.some(project.code.mentions);

@@ -19,13 +19,13 @@ export default {
   *check(file) {
     for (const e of file.exprs) {
       if (e.kind !== 'try' || e.rescue.length === 0 || e.catch.length > 0 || e.otherwise.length > 0) continue;
-      // Only `_` or `error`: not `error in ArgumentError`, nor the name of an exception.
+      // Check only catch-all clauses (`_` or `error`), not those that name an exception.
       if (!e.rescue.every(({ patterns }) => patterns[0]?.kind === 'variable')) continue;
       const [call, other] = statementsOf(e.body).filter((each) => !isLogging(each) && !namesValue(each));
       if (call?.kind !== 'call' || other || !exits(call)) continue;
       const code = codeAround(file, undefined);
       const isProcess = waiterOf(code, file, call)?.kind === 'process';
-      // The client of a LiveView or a channel joins again, so such a crash is weighty only where a lost node causes it in all of them.
+      // LiveView and channel clients rejoin after a crash, so it is serious only if a lost node crashes all of them.
       const rejoins = entriesOf(code, callSiteOf(file, call)).every((entry) => entry.kind !== 'callback' || lifetimeOf(entry));
       const fix = rescueToCatchFix(file, e);
       yield {
@@ -39,10 +39,10 @@ export default {
   },
 } satisfies Rule;
 
-/** Whether the process is one that was looked up or handed in, and may be gone; a server with a name of its own mostly runs as long as its callers. */
+/** Whether the target is a variable or field, so a process that may be gone. A named server usually lives as long as its callers. */
 const isFound = ({ args: [target] }: Call): boolean => target?.kind === 'variable' || target?.kind === 'field';
 
-/** `wait = 5_000`, which cannot raise. */
+/** Matches a binding that cannot raise, such as `wait = 5_000`. */
 const namesValue = (e: Expr): boolean =>
   e.kind === 'match' && e.pattern.kind === 'variable' && !hasPart(e, 'call', 'field', 'binary', 'apply');
 
@@ -50,7 +50,7 @@ const exiting = new RegExp(
   String.raw`^(?:(?:${servers.join('|')}|:gen_statem)\.call|GenServer\.stop|Agent\.(?:get|update|get_and_update|stop)|Task\.await(?:_many)?)$`,
 );
 
-/** Whether the call can only fail with an exit: also what it is given cannot raise. */
+/** Whether the call can fail only with an exit, and its arguments cannot raise either. */
 function exits(call: Call): boolean {
   return exiting.test(calledName(call)) && call.args.every(isPlain);
 }

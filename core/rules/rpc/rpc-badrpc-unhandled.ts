@@ -21,7 +21,7 @@ import {
 
 const calls = functionsWhere(({ badrpc }) => badrpc);
 const triggers = [...calls, ':rpc.multicall'];
-/** Looking at the answer before using it, or handing it to something that will. */
+/** Matches functions that inspect the result, or pass it to code that is assumed to. */
 const looks = /^(?:is_\w+|match\?|to_string|then|tap|elem|send|reply)$/;
 
 export default {
@@ -66,7 +66,7 @@ export default {
   },
 } satisfies Rule;
 
-/** The result is misused further on: as an element of a collection, or by a caller in the file. */
+/** Reports a result that is misused later: as an element of a collection, or by a caller in the file. */
 function misusedLater(file: FileFacts, call: Call, [first]: readonly Outcome[]): Finding | undefined {
   const holders = first?.by.kind === 'case' ? usesOfPattern(file, first.branch?.pattern) : [call];
   const misuse = misuseOf(file, holders, takesApart);
@@ -88,13 +88,13 @@ const takenForTrue = (file: FileFacts, call: Call): Finding => ({
 const hasOperands = (by: Expr): boolean =>
   by.kind === 'binary' ? /^(?:[-+*/<>]|<=|>=|\+\+|--|<>)$/.test(by.operator) : /^(?:field|access|for|arrow)$/.test(by.kind);
 
-/** A comparison raises for no value, and a collection may store any. */
+/** Whether `by` raises on a tuple operand. Comparisons never raise, and functions such as `put` accept any value. */
 const takesApart = (by: Expr): boolean =>
   by.kind === 'call'
     ? iterates(by) && !/^(?:put|put_new|insert_at|wrap|flatten|member\?|get)$/.test(by.name)
     : hasOperands(by) && !(by.kind === 'binary' && /^[<>]=?$/.test(by.operator));
 
-/** Where the first element of `{results, bad_nodes}` is taken apart or added up, in a function that never mentions `:badrpc`. */
+/** Finds where `results` from `{results, bad_nodes}` is destructured or aggregated, in a function that never mentions `:badrpc`. */
 function resultUse(file: FileFacts, call: Call): Expr | undefined {
   const match = parentOf(file, call);
   const [results, bad] = match?.kind === 'match' ? tupleItems(match.pattern) : [];
@@ -108,7 +108,7 @@ function resultUse(file: FileFacts, call: Call): Expr | undefined {
   });
 }
 
-/** One use that looks for the failure guards the others. */
+/** Whether this use may check for the failure. One such use silences the finding for all others. */
 function looksAt({ kind, by, at, shape }: Outcome): boolean {
   if (kind !== 'operand' || shape !== badrpc.shape) return kind === 'named';
   if (by.kind === 'call') return looks.test(by.name) && !(by.name === 'send' && by.args[0] === at);
@@ -117,14 +117,14 @@ function looksAt({ kind, by, at, shape }: Outcome): boolean {
 
 const isSuccess = (e: Expr | undefined): boolean => /^(?:ok|true)$/.test(atomOrTagOf(e) ?? '');
 
-/** `{:ok, result}`, or `_ -> :ok` in a `case` that has no other clause for success. */
+/** Whether the failure is turned into a success: by `{:ok, result}`, or by `_ -> :ok` in a `case` with no other success clause. */
 function reportsSuccess(file: FileFacts, { by, branch }: Outcome): boolean {
   if (by.kind !== 'case' || !branch) return by.kind === 'tuple' && isSuccess(by);
   const others = by.clauses.filter(({ body }) => body !== branch.body).flatMap(({ patterns, body }) => [...patterns, ...resultsOf(body)]);
   return resultsOf(branch.body).every(isSuccess) && !others.some(isSuccess) && isResultUsed(file, by);
 }
 
-/** What crashes is only information: it is loud, and the next call may be answered. */
+/** Returns the finding for one use of the result. A crash is only `info`: it is noticed, and the next call may succeed. */
 function unhandled(file: FileFacts, call: Call, outcome: Outcome, { project }: Context): Finding | undefined {
   const { kind, at, by, shape, branch } = outcome;
   if (shape !== badrpc.shape || kind === 'named') return undefined;
@@ -153,13 +153,13 @@ const failed = 'Unhandled RPC failure: if the node is down or the call fails, th
 const blindMatch =
   'Unhandled RPC failure: this pattern also matches `{:badrpc, reason}` and binds the failure reason as the value. Match on the failure first.';
 
-/** `{_, value}`: the tag is not looked at. */
+/** Matches `{_, value}`, which ignores the tag. */
 function takesReasonForValue(pattern: Expr): boolean {
   const [tag, value] = tupleItems(pattern, 2);
   return isUnderscored(tag) && value?.kind === 'variable' && !value.name.startsWith('_');
 }
 
-/** Functions of the standard library that take a list, map or number and crash on a tuple. */
+/** Whether the call is to a standard function that expects a collection, string or number, and so crashes on a tuple. */
 function iterates(call: Call): boolean {
   if (call.module === undefined) return false;
   return (

@@ -14,7 +14,7 @@ import { contains } from '../../text/positions';
 
 const calls = [...functionsWhere(({ waits, node }) => waits && node !== undefined), 'GenServer.call'];
 
-/** Functions that run another one for each element, and for all of them. */
+/** Matches functions that run a callback for every element, without stopping early. */
 const visiting =
   /^(?:each|map|flat_map|reduce|map_reduce|filter|reject|into|group_by|split_with|sum_by|map_join|foldl|foldr|with_index|count|sort_by)$/;
 
@@ -46,7 +46,7 @@ export default {
   },
 } satisfies Rule;
 
-/** A wrapper that deals with failures is the project's way to call a node, and a multicall would go around it. */
+/** Whether the call is in a wrapper that handles failures. Switching to a multicall would bypass that wrapper. */
 const isHandledByWrapper = (file: FileFacts, call: Call): boolean =>
   call.writtenIn !== undefined &&
   (runnersOf(file, call).length > 0 || patternsMatching(file, call).some((pattern) => namesTag(pattern, 'badrpc')));
@@ -63,7 +63,7 @@ function nodeOf(call: Call): Expr | undefined {
   return call.module === 'GenServer' ? tupleItems(call.args[0], 2)[1] : argumentOf(call, 'node');
 }
 
-/** The loop around the call that walks the list of nodes of which this is one, or the processes whose node it is. */
+/** Returns the enclosing loop that supplies `node`: a loop over nodes, or over pids if `node` is `node(pid)`. */
 function loopOver(file: FileFacts, call: Call, node: Expr): Expr | undefined {
   const isOfProcess = node.kind === 'call' && node.name === 'node' && node.args.length === 1;
   const variable = isOfProcess ? node.args[0] : node;

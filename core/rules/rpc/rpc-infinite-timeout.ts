@@ -48,7 +48,10 @@ export default {
 /** A file with more calls gets no edits: finding those that run together takes quadratic time. */
 const callLimit = 40;
 
-/** The other calls that block the same caller: those of the function, of its callers in the file, and of all that these call. The clauses of a callback share their process. */
+/**
+ * Returns the other calls that block the same caller: those in the function, its local callers, and all their callees. A callback's clauses
+ * count together, since they share a process.
+ */
 function runWith(file: FileFacts, call: Call, all: readonly Call[]): readonly Call[] {
   const own = functionClauseOf(file, call);
   if (!own || all.length === 1) return [];
@@ -74,7 +77,10 @@ function heldUp(file: FileFacts, call: Call, { project }: Context): string {
   return waiter.kind === 'request' ? 'the request' : `the process in \`${waiter.callback}\``;
 }
 
-/** What bounds the call already, or who waits for it in another file. */
+/**
+ * Returns the finding's fields that depend on the callers: an outer timeout that silences it, its severity, and a blocked caller in another
+ * file.
+ */
 function waiting(file: FileFacts, call: Call, { project }: Context): Pick<Finding, 'related' | 'severity' | 'silencedBy'> {
   const code = codeAround(file, project);
   const waiter = waiterOf(code, file, call);

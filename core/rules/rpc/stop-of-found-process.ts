@@ -31,12 +31,11 @@ export default {
   },
 } satisfies Rule;
 
-/** Whether the process comes from a look-up. */
 function isFound(file: FileFacts, { args: [target] }: Call): boolean {
   const call = callBehind(file, target);
   return [call, call?.replaces].some((each) => /^(?:whereis|lookup)(?:_|$)/.test(each?.name ?? ''));
 }
 
-/** Whether the function has more left to do than to log. */
+/** Whether any call other than logging follows in the function. */
 const hasMore = (file: FileFacts, call: Call): boolean =>
   [call, ...ancestorsOf(file, call)].flatMap((e) => statementsAfter(file, e).flatMap(callsBelow)).some((next) => !isLogged(file, next));

@@ -10,7 +10,7 @@ import { isConditional, isOpenGossip } from './analysis/gossip';
 import { untrustedSource } from './analysis/untrusted';
 import { withoutCookie } from './edits/cookie';
 
-/** Calls that are told which node to reach, or what to run there. */
+/** Functions whose arguments choose a node to connect to, or code to run there. */
 const remote = [
   'Node.connect',
   ':net_kernel.connect_node',
@@ -42,7 +42,7 @@ export default {
   },
 
   *checkProject(project) {
-    // The port of the distribution is mostly closed to who reads the repository.
+    // Only `info`: people who can read the repository usually cannot reach the distribution port.
     for (const cookie of cookiesInManifests(project)) yield { ...hardCoded(cookie, project), path: cookie.path, severity: 'info' };
   },
 } satisfies Rule;
@@ -84,7 +84,7 @@ function* foreignCalls(file: FileFacts, call: Call, indices: readonly number[]):
   };
 }
 
-/** Where the function looks untrusted data up in a list. */
+/** Finds a membership test on untrusted data in the function, which is taken to be an allowlist. */
 const allowListIn = onceFor((about: FunctionClause | FileFacts, file: FileFacts): Related | undefined => {
   const test = exprsIn(file, about).find((e) => {
     const sought =

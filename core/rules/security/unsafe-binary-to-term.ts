@@ -32,7 +32,7 @@ export default {
   },
 } satisfies Rule;
 
-/** Where the values come from that a file calls or enumerates: a function among them runs. */
+/** Returns the origins of the values that the file calls or enumerates. A decoded function among them would be executed. */
 const runIn = onceFor((file: FileFacts): ReadonlySet<Expr> => {
   const run = collect(file.exprs, (e) => {
     if (e.kind === 'apply') return e.fun;
@@ -42,7 +42,7 @@ const runIn = onceFor((file: FileFacts): ReadonlySet<Expr> => {
   return new Set(run.flatMap((e) => originsOf(file, e).flatMap((origin) => ('at' in origin ? origin.at : []))));
 });
 
-/** What a client gets from the server that it has chosen is no stranger's. */
+/** Whether the file only opens client sockets. Replies from a server that it chose are trusted. */
 const isClient = (file: FileFacts): boolean =>
   callsTo(file, [':gen_tcp.connect', ':ssl.connect']).length > 0 &&
   callsTo(file, [':gen_tcp.accept', ':ssl.handshake', ':gen_udp.open']).length === 0;

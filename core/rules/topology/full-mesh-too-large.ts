@@ -11,7 +11,7 @@ import type { ProjectFacts } from '../../project/project';
 import { hostsOf, type TopologyExpr, topologiesIn } from '../../project/topologies';
 import type { Range } from '../../text/positions';
 
-/** Larger clusters than this are reported. */
+/** Clusters with more nodes than this are reported. */
 const limit = 50;
 
 export default {
@@ -34,7 +34,7 @@ export default {
     if (!most || most.count <= limit) return;
     const meshes = project.topologies.flatMap(({ path }) => project.code.gatherIn(path, meshesIn));
     const first = meshes[0] ?? dnsQuery ?? dnsQueryOf(project);
-    // Hosts that are listed are counted where they stand.
+    // An oversized `hosts` list is already reported by `check`.
     if (!first || !isFullMesh(project) || meshes.some(({ isListed }) => isListed)) return;
     const related = [{ message: 'This connects the nodes.', range: first.range, path: first.path }];
     yield { path: most.path, ...finding(most.range, most.count), related };
@@ -67,7 +67,7 @@ function largestDeployment(project: ProjectFacts) {
     const dns = discovery.find(({ library, enabled }) => library === 'dns_cluster' && enabled.kind === 'known' && enabled.value);
     return { most, dnsQuery: dns?.place };
   });
-  // An autoscaler, or a patch, whose workload is not in the files.
+  // Fall back to replica counts from an autoscaler or a patch whose workload is not in the project.
   const others = deployments.some(({ platform }) => platform.kind === 'known')
     ? []
     : project.replicas.map((most) => ({ most, dnsQuery: undefined }));
@@ -83,25 +83,25 @@ function finding(range: Range, count: number): Finding {
   };
 }
 
-/** Whether the topology makes its connections in a way that does not spread to all nodes. */
+/** Whether the topology's `connect` function avoids a full mesh: Partisan, or hidden connections. */
 function isPartial(file: FileFacts, { connect }: TopologyExpr): boolean {
   const value = connect && evaluate(file, connect.value);
   const [module, name] = value?.kind === 'tuple' ? value.items : [];
   return /partisan/.test((module && keyOf(module)) ?? '') || (name && keyOf(name)) === 'hidden_connect_node';
 }
 
-/** Whether nothing keeps the nodes from connecting each with every other one. */
+/** Whether no setting prevents a full mesh. */
 function isFullMesh({ config, release }: Pick<ProjectFacts, 'config' | 'release'>): boolean {
   const manager = settingOf(config, 'partisan', ['peer_service_manager'])?.value;
   if (manager?.kind === 'atom' && partisanManagers.get(manager.value) === 'partial') return false;
   return !release.some(({ name, value }) => name === '-hidden' || (/connect_all$/.test(name) && value === 'false'));
 }
 
-/** All hosts of the topologies together, where they are too many; the place is the longest list. */
+/** If the topologies list too many hosts in total, returns that count and the range of the longest list. */
 function largestList(file: FileFacts, topologies: readonly TopologyExpr[]): { readonly range: Range; readonly count: number } | undefined {
   const lists = new Map(topologies.flatMap((topology) => hostsOf(file, topology) ?? []).map((hosts) => [hosts.range.start, hosts]));
   const nodes = [...lists.values()].flatMap((list) => list.nodes);
-  // Of a name that is only known when it runs, each is another node.
+  // Count each interpolated name as a distinct node.
   const count = new Set(nodes.filter((name) => !name.includes('#{'))).size + nodes.filter((name) => name.includes('#{')).length;
   const [largest] = [...lists.values()].sort((a, b) => b.nodes.length - a.nodes.length);
   return largest && count > limit ? { range: largest.range, count } : undefined;

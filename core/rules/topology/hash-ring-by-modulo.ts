@@ -50,7 +50,7 @@ export default {
 /** The places that choose a node by hash modulo the number of nodes. */
 function picksIn(file: FileFacts) {
   return callsTo(file, picks).flatMap((call) => {
-    // Of Erlang's functions the index comes first.
+    // Erlang's functions take the index first.
     const [first, second] = call.args as [Expr, Expr];
     const [list, index] = call.module?.startsWith(':') ? [second, first] : [first, second];
     const visible = originsOf(file, list).flatMap((origin) => (origin.kind === 'nodes' && doesAny(origin.at, 'lists nodes') ? origin : []));
@@ -67,7 +67,7 @@ const editsIn = (file: FileFacts) =>
     edits: rendezvousEdits(file, call, list, modulus.key, lacksSelf),
   }));
 
-/** All places change together: two of them may have to agree on the owner of a key. */
+/** Rewrites all modulo picks in the project at once, because they may have to agree on a key's owner. */
 function rendezvousSuggestions(file: FileFacts, project: ProjectFacts | undefined): readonly Suggestion[] {
   const others = project?.code.gather([/phash|crc32|adler32|Murmur|crypto\.hash|md5|xxh32/, /\bNode\b|nodes\b/], editsIn) ?? [];
   const places = [...editsIn(file), ...others.filter(({ path }) => path !== file.path)];
@@ -93,7 +93,7 @@ interface Modulus {
   readonly at: Expr;
 }
 
-/** `hash(key) modulo size`, however it is written. */
+/** Parses `hash(key) modulo size`, written with `phash2/2`, `phash/2`, `rem` or `Integer.mod`. */
 function modulusOf(file: FileFacts, index: Expr): Modulus | undefined {
   const at = definitionOf(file, index);
   if (at.kind === 'binary' && at.operator === '+') return modulusOf(file, at.left);
@@ -124,7 +124,7 @@ function unordered(file: FileFacts, e: Expr): Expr {
   return inside ? unordered(file, inside) : at;
 }
 
-/** Whether the key is something that only spreads load. */
+/** Whether the key is a pid, node, reference or time. Such a key only balances load, and needs no stable owner. */
 function isSpread(file: FileFacts, key: Expr): boolean {
   return mayComeFrom(file, key, 'self', 'this-node', 'reference', 'clock');
 }

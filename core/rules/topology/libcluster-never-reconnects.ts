@@ -31,11 +31,11 @@ export default {
     const branches = others.map((other) => branchesOf(other));
     for (const topology of once) {
       const around = new Set(branchesOf(topology));
-      // Another one is there whenever this one is: no branch decides about it alone.
+      // Whether a reconnecting topology is active whenever this one is, that is, under no additional branch.
       const isCovered = branches.some((other) => other.every((branch) => around.has(branch)));
       const elsewhere = context.project && reconnectsElsewhere(context.project, file);
       if (isCovered || elsewhere) continue;
-      // Where another strategy can be chosen, this one is mostly for development.
+      // If another strategy can be selected, this one is usually for development.
       yield { ...neverAgain(file, topology, context), ...(others.length > 0 && { severity: 'info' as const }) };
     }
   },
@@ -51,7 +51,7 @@ function connectsOnce(file: FileFacts, topology: TopologyExpr): boolean {
   return endless && hosts !== undefined && !areLocal(hosts);
 }
 
-/** Whether all nodes are on one machine: no network can come between. */
+/** Whether all hosts are on one machine, where no network partition can occur. */
 function areLocal(hosts: Value): boolean {
   if (hosts.kind !== 'list' || hosts.open) return false;
   const machines = hosts.items.map((item) => knownText(item)?.split('@')[1] ?? '');
@@ -65,7 +65,7 @@ function reconnectsOtherwise(file: FileFacts, { project }: Context): boolean {
   return (project?.code.gather([/\bNode\b|:net_kernel/, 'connect'], connectsIn) ?? connectsIn(file)).length > 0;
 }
 
-/** A Mix task or a script connects its own node, not those of the cluster. */
+/** Returns the connect functions that the file uses. Ignores Mix tasks and scripts, which connect only their own node. */
 const connectsIn = (file: FileFacts) =>
   isBeside(file.path) ? [] : connects.filter((name) => file.calls.has(name) || file.captures.has(name));
 
@@ -80,7 +80,7 @@ function neverAgain(file: FileFacts, topology: TopologyExpr, { project }: Contex
   const version = topology.strategyName === 'Cluster.Strategy.Epmd' ? versionOf(project, 'libcluster') : '3.3.3';
   const readsTimeout = version !== undefined && compareVersions(version, '3.3.3') >= 0;
   const fix = !readsTimeout ? undefined : addInterval(file, topology);
-  // With an older libcluster the option would only hide the finding.
+  // An older libcluster ignores `timeout:`, so adding it would only hide the finding.
   const mayRead = readsTimeout || project?.dependencies.get('libcluster')?.locked === undefined;
   const edits = fix || !mayRead ? [] : (addInterval(file, topology)?.edits ?? [replacedInfinity(file, topology)]);
   const label = { title: reconnectTitle, caveat: readsTimeout ? undefined : 'Needs libcluster 3.3.3 or later.' };

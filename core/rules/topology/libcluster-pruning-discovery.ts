@@ -35,7 +35,7 @@ const single = declaredKinds
   .filter(({ consistency }) => consistency === 'one-per-side')
   .map((kind) => ({ ...kind, found: kind.found?.filter((by) => by.child ?? by.registry) ?? [] }));
 
-/** A place where the project starts or names something that is to be there once. */
+/** Returns a place where the project starts or registers a cluster singleton. */
 function singletonOf(project: ProjectFacts): Place | undefined {
   const [part] = single.flatMap((kind) => findParts(kind, { project }));
   return part && { path: part.path, range: part.range };

@@ -37,7 +37,7 @@ function isStrategy(file: FileFacts, module: ModuleDef): boolean {
   return ownCallsTo(file, connecting.slice(0, 2), module).length > 0;
 }
 
-// --- connects to what is new
+// --- strategies that connect only to newly discovered nodes
 
 function* onlyNew(file: FileFacts, module: ModuleDef): Iterable<Finding> {
   const message =
@@ -50,34 +50,34 @@ function* onlyNew(file: FileFacts, module: ModuleDef): Iterable<Finding> {
   }
 }
 
-/** Whether the nodes are those that were found now, without those that the process remembers. */
+/** Whether `nodes` is the discovered nodes minus those that the process remembers. */
 function isNewOnly(file: FileFacts, nodes: Expr): boolean {
   const parts = [...reachedFrom([nodes], (at) => (at.kind === 'call' ? handedOn(at) : inputsOf(file, at)))];
   const known = parts.flatMap((at) => subtracted(at) ?? []).flatMap((at) => originsOf(file, at));
-  // What is connected has no part in it.
+  // A list that also depends on the currently connected nodes can include lost ones.
   const asks = parts.some(
     (at) => at.kind === 'call' && /^(?:Node\.list|:erlang\.nodes|:net_kernel\.\w+|Kernel\.apply)$/.test(calledName(at)),
   );
   return !asks && !known.some(({ kind }) => kind === 'nodes') && known.some(isRemembered);
 }
 
-/** A field of the state, a part of a parameter, or what a callback is given. */
+/** Whether the origin may be process state: a field, part of a parameter, or a callback's parameter. */
 const isRemembered = (origin: Origin): boolean =>
   origin.kind === 'field' || (origin.kind === 'parameter' && (origin.path.length > 0 || origin.clause.def.callback !== undefined));
 
-/** The collection from which a call takes what it answers. */
+/** Returns the arguments that supply the items of a collection function's result. */
 function handedOn({ module, name, args }: Call): readonly Expr[] {
   if (!/^(?:Enum|MapSet|List|Stream)$/.test(module ?? '')) return [];
   return name === 'union' || name === 'concat' ? args : args.slice(name === 'reduce' ? 1 : 0, name === 'reduce' ? 2 : 1);
 }
 
-/** `known` of `found -- known` and `MapSet.difference(found, known)`. */
+/** Returns the `known` in `found -- known` or `MapSet.difference(found, known)`. */
 function subtracted(e: Expr): Expr | undefined {
   if (e.kind === 'binary') return e.operator === '--' ? e.right : undefined;
   return e.kind === 'call' && e.module === 'MapSet' && e.name === 'difference' ? e.args[1] : undefined;
 }
 
-// --- dies when the service does not answer
+// --- strategies that crash when the discovery service fails
 
 function* dying(file: FileFacts, module: ModuleDef, project: ProjectFacts | undefined): Iterable<Finding> {
   for (const call of exprsIn(file, module)) {
@@ -92,21 +92,21 @@ function* dying(file: FileFacts, module: ModuleDef, project: ProjectFacts | unde
   }
 }
 
-/** `{:ok, …} = call`. */
+/** Matches `{:ok, …} = call`. */
 function isAsserted(file: FileFacts, call: Call): boolean {
   const parent = parentOf(file, call);
   if (parent?.kind !== 'match' || parent.value !== call || parentOf(file, parent)?.kind === 'with') return false;
   return tagOf(parent.pattern) === 'ok';
 }
 
-/** Whether the function asks a service, or answers `{:error, …}` somewhere. */
+/** Whether the call goes to an external service, or to a function that can return `{:error, …}`. */
 function mayFail(file: FileFacts, call: Call, project: ProjectFacts | undefined): boolean {
   return clients.includes(call.module ?? '') || described(file, project?.code, calleeOf(call), failingIn) === true;
 }
 
 const failingIn = (file: FileFacts) => perFunction(file, (def) => resultsOfFunction(def).some(takesError));
 
-// --- looks again only after it went well
+// --- strategies that poll again only after a success
 
 function* lookingOnce(file: FileFacts, module: ModuleDef): Iterable<Finding> {
   const seen = new Set<Expr>();
@@ -132,16 +132,16 @@ function* lookingOnce(file: FileFacts, module: ModuleDef): Iterable<Finding> {
 
 const isPlanning = (e: Expr): boolean => e.kind === 'call' && timers.includes(calledName(e));
 
-/** Whether the call plans a message to its own process, itself or as a function of the module that only does so. */
+/** Whether the call starts a timer, directly or through a local wrapper. */
 const plansLook = (file: FileFacts, call: Call): boolean => isPlanning(call) || definitionsOf(file, call).some(isPlanning);
 
-/** The clause for what went wrong, beside the one that went well. */
+/** Returns the error clause of the `case` or `with` whose success branch is `within`. */
 function failedBranch(branch: Expr, within: Expr): Clause | undefined {
   const others = branch.kind === 'case' ? branch.clauses : branch.kind === 'with' && within === branch.body ? branch.otherwise : [];
   return others.find((other) => other !== within && other.patterns.some(takesError));
 }
 
-/** Whether something follows: a message, a timeout or `{:continue, …}`, the end of the process, or a function of the module that may see to it. */
+/** Whether `e` may lead to another poll or a restart: a message, a timeout, `{:continue, …}`, a stop or crash, or a local call. */
 function goesOn(file: FileFacts, e: Expr): boolean {
   if (e.kind === 'atom') return e.value === 'stop';
   if (e.kind === 'tuple') return e.items.length === 3 && tagOf(e) === 'noreply';

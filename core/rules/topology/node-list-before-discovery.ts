@@ -51,7 +51,10 @@ function inConfiguration(file: FileFacts): readonly Finding[] {
     }));
 }
 
-/** A function may start its supervisor in one of a few branches. Any further call follows another, which may have started discovery. */
+/**
+ * Returns the first four supervisor starts per clause, which may be alternative branches. Later ones are assumed to follow a start that may
+ * have begun discovery.
+ */
 const firstSupervisorCalls = (file: FileFacts): readonly Call[] =>
   [...groupBy(supervisorCallsIn(file), (call) => functionClauseOf(file, call)).values()].flatMap((calls) => calls.slice(0, 4));
 
@@ -100,20 +103,20 @@ function inChildren(file: FileFacts, project: ProjectFacts | undefined, call: Ca
   });
 }
 
-/** The node list in a condition that decides whether the child is started. */
+/** Finds a node list read in a condition that decides whether the child is started. */
 function deciding(code: Code, file: FileFacts, spec: Expr): Call | undefined {
   const tested = [...branchesAround(file, spec)].flatMap(({ branch }) => conditionOf(branch) ?? []);
   return tested.map((value) => nodeListReadFor(code, file, value)).find(Boolean);
 }
 
-/** `{Node, :list, []}` in an option that the child evaluates once, when it starts. */
+/** Finds `{Node, :list, []}` in an option that the child evaluates once, when it starts. */
 function lazyRead(file: FileFacts, child: string, spec: Expr): Expr | undefined {
   const option = lazyOptionOf(child, spec);
   const [module, name] = option?.kind === 'tuple' ? option.items.map((item) => constantOf(file, item)) : [];
   return nodeListFunctions.includes(`${module}.${name?.slice(1)}`) ? option : undefined;
 }
 
-/** Whether the list is only a first value: the child subscribes to node events, or a process that does updates it. */
+/** Whether the list is only an initial value: the child tracks the nodes itself, or a process that monitors nodes updates it. */
 function followsNodes(code: Code, file: FileFacts, child: string, spec: Expr): boolean {
   const parts = [...descendants(spec)];
   if (parts.some((e) => isAtom(keywordValue(e, 'monitor_nodes'), 'true'))) return true;

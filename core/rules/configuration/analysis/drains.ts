@@ -16,11 +16,11 @@ export interface Drain {
   readonly of: DrainKind['of'];
   readonly name: string;
   readonly seconds: number;
-  /** Absent for a default. */
+  /** Where the timeout is configured. Undefined if it is the library's default. */
   readonly place?: Place;
 }
 
-/** The longest first. One that is only known at run time is left out. */
+/** Returns the project's drain timeouts, longest first. Skips those that are only known at run time. */
 export function drainsOf(project: ProjectFacts): readonly Drain[] {
   const inCode = project.code.gather([/shutdown_(?:grace_period|timeout)|[dD]rainer/], settingsIn);
   const production = project.config.filter(isInProduction);
@@ -39,7 +39,7 @@ export function drainsOf(project: ProjectFacts): readonly Drain[] {
   return found.sort((a, b) => b.seconds - a.seconds);
 }
 
-/** Whether what the end of a drain cuts off is run again later. */
+/** Whether work interrupted by the drain timeout is retried later. True for jobs if Oban's Lifeline is configured. */
 export const isRetried = ({ config }: ProjectFacts, { of }: Drain): boolean =>
   of === 'jobs' &&
   config.some(
@@ -48,7 +48,7 @@ export const isRetried = ({ config }: ProjectFacts, { of }: Drain): boolean =>
       (entry.keys[1] === lifeline.key || [...descendants(entry.value)].some((e) => e.kind === 'alias' && e.name.endsWith('Lifeline'))),
   );
 
-/** The default of a variable counts unless a deployment file names the variable. */
+/** Returns the setting's numeric value. For an environment variable, uses its default unless a deployment file mentions the variable. */
 function numberIn({ deploymentFiles }: ProjectFacts, { evaluated, value }: ConfigEntry): number | undefined {
   if (evaluated.kind === 'number') return evaluated.value;
   const variable = variableReadBy(evaluated);
@@ -61,7 +61,7 @@ const runs = ({ children, config, dependencies }: ProjectFacts, of: Drain['of'])
     ? dependencies.has(endpoint.package) || webServers.some((server) => children.has(server))
     : children.has(jobsChild) && config.some((entry) => isInProduction(entry) && entry.keys[1] === 'queues' && entry.keys.length > 2);
 
-/** Options that are given where a child is started or a socket is declared. */
+/** Returns the drain timeouts that production code passes as options, in a child spec or a socket declaration. */
 function settingsIn(file: FileFacts): readonly (Place & { readonly key: string; readonly milliseconds: number | undefined })[] {
   if (file.path.endsWith('.exs') || roleOf(file.path) !== 'production') return [];
   return collect(file.exprs, (e) =>
@@ -74,7 +74,7 @@ function settingsIn(file: FileFacts): readonly (Place & { readonly key: string; 
   );
 }
 
-/** The value of `name: options` or `{Name, options}`. */
+/** Returns `options` from `name: options` or `{Name, options}`, if the name is one of `names`. */
 function optionsOf(e: Expr, names: readonly string[]): Expr | undefined {
   const [name, options] = e.kind === 'pair' ? [e.key, e.value] : tupleItems(e);
   return names.includes(name?.kind === 'atom' ? name.value : name?.kind === 'alias' ? name.name : '') ? options : undefined;

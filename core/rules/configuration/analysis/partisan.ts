@@ -1,13 +1,13 @@
-/** What the settings of Partisan say. */
+/** Helpers for reading Partisan's configuration. */
 
 import { renamedPartisanKeys } from '../../../libraries/partisan';
 import { type ConfigEntry, isBefore, isUnreleased, type ProjectFacts } from '../../../project/project';
 
-/** The atom or module that is the value. */
+/** Returns the setting's value if it is an atom or a module name. */
 export const valueName = ({ value }: ConfigEntry): string | undefined =>
   value.kind === 'atom' ? value.value : value.kind === 'alias' ? value.name : undefined;
 
-/** Partisan 4 or older, or what no version describes. */
+/** Whether the project uses Partisan 4 or older, or an unreleased version. */
 export const isOtherVersion = (project: ProjectFacts | undefined): boolean =>
   isBefore(project, 'partisan', '5') || isUnreleased(project, 'partisan');
 

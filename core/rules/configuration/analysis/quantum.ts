@@ -8,7 +8,7 @@ import type { Related } from '../../../lint/rule';
 import { isInProduction } from '../../../project/environment';
 import type { ProjectFacts } from '../../../project/project';
 
-/** `Module` or `{Module, options}`. */
+/** Returns the module name of a run strategy written as `Module` or `{Module, options}`. */
 function strategyOf(e: Expr | undefined): string | undefined {
   const module = e?.kind === 'tuple' ? e.items[0] : e;
   return module?.kind === 'alias' ? module.name : undefined;
@@ -20,10 +20,12 @@ export const schedulersOf = onceFor((project: ProjectFacts): ReadonlySet<string>
   return new Set(modules.filter(({ uses }) => uses.some(({ module }) => /^Quantum(?:\.Scheduler)?$/.test(module))).map(({ name }) => name));
 });
 
-/** A row more, a mail more, a request more. */
+/** Searches for side effects that accumulate when repeated, such as inserting a row or sending an email. */
 const addingUp = searchFor(/./, (_, step) => hasEffect(step) && !/\.(?:update|delete|put|patch)/.test(step.calls));
 
-/** What shows that a job of the scheduler should run once in the cluster. */
+/**
+ * Returns evidence that one of the scheduler's jobs should run only once per cluster: the `Random` strategy, or a non-idempotent effect.
+ */
 export function jobForOne(project: ProjectFacts, scheduler: string): Related | undefined {
   const settings = project.config.filter((entry) => entry.keys[0] === scheduler && isInProduction(entry));
   const byDefault = settings.find(({ keys }) => keys.length === 2 && keys[1] === 'run_strategy')?.value;

@@ -1,4 +1,4 @@
-/** Where a value that should name nodes is made of strings. */
+/** Traces a value used as a node name, or a list of node names, back to strings. */
 
 import { defineFlow } from '../../../analysis/solver/flow';
 import { evaluate } from '../../../analysis/values/evaluation/evaluate';
@@ -10,20 +10,20 @@ import { configIn, settingOf } from '../../../project/config';
 import type { ProjectFacts } from '../../../project/project';
 import type { Place } from '../../../text/positions';
 
-/** One name, or a list of them. */
+/** Whether a value is a single node name or a list of names. */
 export type Shape = 'one' | 'list';
 
 export interface Strings {
-  /** Where the first one is made. */
+  /** Where the first string is created. Undefined if no string reaches the value. */
   readonly source: Place | undefined;
-  /** It may also hold something else, such as atoms. */
+  /** Whether the value may also hold non-strings, such as atoms. */
   readonly isMixed: boolean;
 }
 
 const makesString =
   /^(?:System\.(?:get_env|fetch_env!)|String\.(?:trim\w*|replace\w*|downcase|to_charlist)|(?:Kernel|Atom|List)\.to_(?:string|charlist)|Enum\.join|File\.read!)$/;
 
-/** A read of the configuration, of which one name or a list is taken. */
+/** A read of the application config that supplies a node name or a list of names. */
 interface Setting {
   readonly app: string;
   readonly keys: readonly string[];
@@ -65,7 +65,7 @@ function settingRead(file: FileFacts, e: Expr, path: Selectors): Setting | undef
   return { app: read.source.app, keys: [read.source.key, ...inner.map((key) => key.slice(1))], shape, isFallbackMixed };
 }
 
-/** Code that asks for the type converts what needs it. */
+/** Whether the code calls `is_atom` or `is_binary`. Such code is assumed to convert strings itself. */
 const asksForType = onceFor((about: FunctionClause | FileFacts, file: FileFacts): boolean =>
   exprsIn(file, about).some((e) => /\.is_(?:atom|binary)$/.test(calledName(e))),
 );
@@ -77,7 +77,9 @@ const settingsIn = (file: FileFacts) =>
     list: stringsIn(file, value, 'list'),
   }));
 
-/** Of the setting in production. It is mixed if another environment gives it something else. */
+/**
+ * Traces the production value of a setting back to strings. The result is mixed if any environment, or the fallback, may give a non-string.
+ */
 function configuredAs({ app, keys, shape, isFallbackMixed }: Setting, project: ProjectFacts): Strings | undefined {
   const of = ({ path, range }: Place) => project.code.gatherIn(path, settingsIn).find(({ start }) => start === range.start)?.[shape];
   const setting = settingOf(project.config, app, keys);

@@ -1,4 +1,4 @@
-/** Topologies that the project chooses only outside of production, by a name of its own for the environment. */
+/** Detects topologies that are selected only outside production, including by a project-specific check such as `stage == :test`. */
 
 import { byUse, waysTo } from '../../../analysis/solver/ways';
 import { clausesOf } from '../../../analysis/values/data-flow';
@@ -17,7 +17,7 @@ export function isForRunningAlone(file: FileFacts, topology: TopologyExpr): bool
 
 const all = bitOf('dev') | bitOf('test') | bitOf('prod');
 
-/** The environments in which the value is used, by the names that select it. */
+/** Returns a bit mask of the environments in which the value is used, judging by the conditions and keys that select it. */
 function stagesAt(file: FileFacts, e: Expr): number {
   const { callers } = byUse(file);
   const ways = waysTo([{ use: e, stages: stagesAround(file, e) }], {
@@ -45,7 +45,7 @@ const stageOf = (file: FileFacts, e: Expr | undefined): number => (e && e.kind !
 
 function selectedBy(file: FileFacts, parent: Expr, child: Expr): number {
   if (child.kind === 'pair') {
-    // One topology that happens to be named `test` is started everywhere.
+    // A key selects an environment only if a sibling key names another one. A lone topology named `test` is started everywhere.
     const own = stageOf(file, child.key);
     return own && pairsOf(parent).some(({ key }) => stageOf(file, key) & ~own) ? own : all;
   }
@@ -56,7 +56,7 @@ function selectedBy(file: FileFacts, parent: Expr, child: Expr): number {
   return (parent.kind === 'case' || parent.kind === 'cond') && child.kind === 'clause' ? ofClause(file, child, parent.clauses) : all;
 }
 
-/** The environments that a clause names; of a catch-all, those that the other clauses leave. */
+/** Returns a bit mask of the environments that the clause matches. A catch-all gets those that no other clause names. */
 function ofClause(file: FileFacts, clause: Clause, clauses: readonly Clause[]): number {
   const named = ({ patterns, guard }: Clause): number =>
     [...patterns, ...(guard ? [guard] : [])].reduce((sum, part) => {
@@ -66,7 +66,10 @@ function ofClause(file: FileFacts, clause: Clause, clauses: readonly Clause[]): 
   return named(clause) || all & ~clauses.slice(0, maxUses).reduce((sum, other) => sum | named(other), 0);
 }
 
-/** Of `stage == :test`, `stage != :prod` and `stage in [:dev, :test]`: the environments named, and whether they make it true. */
+/**
+ * Parses `stage == :test`, `stage != :prod` or `stage in [:dev, :test]`. Returns the environments named, and whether the test is true in
+ * them.
+ */
 function testedBy(file: FileFacts, e: Expr): { readonly stages: number; readonly holds: boolean } {
   if (e.kind !== 'binary' || !/^(?:[=!]==?|in|not in)$/.test(e.operator)) return { stages: 0, holds: true };
   const values = e.operator.endsWith('in') ? listOf(evaluate(file, e.right)).items.map(({ expr }) => expr) : [e.left, e.right];

@@ -1,4 +1,4 @@
-/** Gives a node the time to drain, in the file of its platform. */
+/** Edits to deployment files that give a stopping node time to drain. */
 
 import { insertAt, replace } from '../../../lint/edits/basic';
 import { suggestFix } from '../../../lint/edits/code';
@@ -29,7 +29,7 @@ export function longerGrace(
       const now = to(text.slice(range.start, range.end));
       return now === undefined ? undefined : replace(range, now);
     });
-  /** Of what a template computes, only its `default`. */
+  /** Returns the raised value. In a template expression, only the argument of `default` is changed. */
   const raised = (old: string): string | undefined => {
     if (/^\d[\w.]*$/.test(old)) return /\D/.test(old) ? `${seconds}s` : written;
     return old.includes(`default ${grace.seconds} `) ? old.replace(`default ${grace.seconds} `, `default ${seconds} `) : undefined;
@@ -41,7 +41,7 @@ export function longerGrace(
     ...(isShort && value ? [rewrite(value, raised)] : []),
     ...(added.length > 0 ? [addSettings(project, container, added)] : []),
   ];
-  // The time is of no use to a node that does not get the signal.
+  // Also add a missing `exec`: a longer grace period is useless if the node never receives the signal.
   const launches = launchesIn(project).filter((launch) => launch.container === container);
   const paths = [container.place.path, ...launches.map(({ image }) => image?.path)];
   const lost = lostSignals(project.deploymentFiles, launches).filter((each) => paths.includes(each.path));
@@ -49,7 +49,7 @@ export function longerGrace(
   return suggestFix(interrupt ? 'Stop the node with SIGTERM, and let it drain' : 'Raise the grace period', ...relativeTo(path, edits));
 }
 
-/** Below the name of the application in `fly.toml`, below that of the service, or above the containers of the pod. */
+/** Inserts settings below the app name in `fly.toml`, below a service's name, or above a pod's `containers:`. */
 function addSettings(project: ProjectFacts, { pod, service, place }: Container, settings: readonly string[][]): SuggestedEdit | undefined {
   const { path, range } = pod?.spec.keys?.get('containers') ?? place;
   return editIn(project, path, (text) => {

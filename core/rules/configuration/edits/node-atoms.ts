@@ -29,7 +29,7 @@ export function atomSuggestions(file: FileFacts, e: Expr, shape: Shape, { isMixe
   );
 }
 
-/** Where the strings are written out, and nothing else uses them. */
+/** Returns edits that rewrite string literals as atoms. Undefined if a value is not a literal or has other uses. */
 function asLiterals(file: FileFacts, e: Expr): readonly TextEdit[] | undefined {
   const written = textOf(file, e.range);
   if (e.kind === 'atom' || written.startsWith(':"')) return [];

@@ -10,7 +10,7 @@ import type { ConfigEntry } from '../../../project/project';
 import { contains, type TextEdit } from '../../../text/positions';
 import { valueName } from '../analysis/partisan';
 
-/** The key's new name, and with it the manager that the value stands for. */
+/** Renames a key to `meant`. For `peer_service_manager`, also replaces an unknown value with the intended manager. */
 export function renameSetting(file: FileFacts, entry: ConfigEntry, name: string, meant: string): Fix | undefined {
   const written = textOf(file, entry.keyRange);
   if (!/^:?\w+:?$/.test(written)) return undefined;
@@ -24,7 +24,7 @@ export function renameSetting(file: FileFacts, entry: ConfigEntry, name: string,
   return { title: `Use ${meant}`, edits };
 }
 
-/** All of HyParView's keys as one list under `hyparview:`, where they stand side by side. */
+/** Moves all top-level HyParView keys into a new `hyparview:` list. The keys must be adjacent. */
 export function moveBelow(file: FileFacts, entries: readonly ConfigEntry[]): Fix | undefined {
   const top = entries.filter((entry) => entry.keys.length === 1);
   if (top.some(({ keys }) => keys[0] === 'hyparview')) return undefined;
@@ -46,7 +46,7 @@ export const isPair = (file: FileFacts, { range }: ConfigEntry): boolean => /^\w
 export const withoutSetting = (file: FileFacts, entry: ConfigEntry): readonly Suggestion[] =>
   suggestFix('Remove this setting', ...(isPair(file, entry) ? [removeItem(file.text, entry.range)] : []));
 
-/** One key, into the `hyparview:` that is there or a new one. */
+/** Moves one key into the `hyparview:` list, creating the list if needed. */
 export function movedBelow(file: FileFacts, entries: readonly ConfigEntry[], entry: ConfigEntry, name: string): readonly Suggestion[] {
   const key = oldHyparviewKeys[name] ?? name;
   if (entries.some(({ keys }) => keys.join() === `hyparview,${key}`)) return withoutSetting(file, entry);

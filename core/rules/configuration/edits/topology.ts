@@ -32,7 +32,7 @@ function addToConfig(file: FileFacts, topology: TopologyExpr, pairs: readonly st
   return topology.strategy && addItemAfter(file.text, topology.strategy.range, `config: [${pairs.join(', ')}]`);
 }
 
-/** A tab stop for an option: the name of the only release for a basename, else a variable that raises if it is not set. */
+/** Returns a tab stop for a missing option. A basename defaults to the project's only release; anything else to `System.fetch_env!/1`. */
 function openOption(key: string, project: ProjectFacts | undefined): OpenValue {
   const [release, other] = project?.releaseNames ?? [];
   if (baseNames.includes(key) && release && !other) return { code: `"${tabStop(release)}"`, request: `Check \`${key}\`.` };
@@ -44,7 +44,7 @@ function openOption(key: string, project: ProjectFacts | undefined): OpenValue {
   };
 }
 
-/** A template that adds the missing `keys` and makes the other `edits`; a fix if no key is missing. */
+/** Suggests `edits` plus tab stops for the missing `keys`. If no key is missing, the suggestion needs no input. */
 export function withKeys(
   file: FileFacts,
   topology: TopologyExpr,
@@ -80,7 +80,7 @@ export function withValue(
   return edits.length > 0 ? withKeys(file, topology, missing, project, `Use :${atom}`, edits) : [];
 }
 
-/** A name that is written as an atom becomes a string. A secret, and a value that is no name, are left to the user. */
+/** Suggests turning an atom into a string. Secrets, and values such as `nil` or numbers, get a tab stop for the user to fill in. */
 export function withString(file: FileFacts, entry: Entry, project: ProjectFacts | undefined): readonly Suggestion[] {
   const { name, value } = entry;
   const title = name === 'secret' ? 'Read the secret from the environment' : 'Make it a string';
@@ -104,7 +104,7 @@ export function renameKey(file: FileFacts, { expr, key, name }: Entry, meant: st
   return isKnown ? fix : { ...fix, safety: 'unsafe' };
 }
 
-/** Moves a key that stands beside `config:` into it, under the name that the strategy reads. */
+/** Moves a sibling key of `config:` into `config:`, under the name that the strategy reads. */
 export function movedIntoConfig(file: FileFacts, topology: TopologyExpr, pair: Pair, name: string): readonly Suggestion[] {
   if (keywordPair(configOf(file, topology), name)) return withoutKey(file, pair);
   const code = `${name}: ${codeOf(file, pair.value.range)}`;
@@ -122,7 +122,10 @@ export function movedOutOfConfig(file: FileFacts, topology: TopologyExpr, entry:
   return suggestFix('Move it out of config:', ...edits);
 }
 
-/** Uses the strategy that was meant, with the keys that it needs. Without one, each strategy whose keys are all there. */
+/**
+ * Suggests switching to the strategy `meant` and adding its required keys. If `meant` is undefined, suggests each strategy whose required
+ * keys are already present.
+ */
 export function withStrategy(
   file: FileFacts,
   topology: TopologyExpr,
@@ -136,7 +139,7 @@ export function withStrategy(
   return (meant === undefined ? fitting.map(([name]) => name) : [meant]).flatMap((name) => {
     const strategy = strategies.get(name);
     const title = `Use ${name.replace('Cluster.Strategy.', '')}`;
-    // A strategy of another package also needs that dependency and its own options.
+    // Skip strategies from other packages: they also need a new dependency and their own options.
     if (!strategy) return [];
     const renamed = new Map<string, TextEdit>();
     for (const { key } of pairsOf(list)) {
@@ -149,7 +152,7 @@ export function withStrategy(
   });
 }
 
-/** After its strategy, where that tells the two apart. */
+/** Suggests renaming a duplicate topology by appending its strategy's name, or a number if that name is taken. */
 export function withOwnName(file: FileFacts, { name, strategyName = '' }: TopologyExpr, range: Range): readonly Suggestion[] {
   const kind = snakeCaseOf(lastPart(strategyName));
   const isTaken = kind === '' || topologiesIn(file).some((other) => other.name === `${name}_${kind}`);
@@ -165,7 +168,7 @@ export function withOwnId(file: FileFacts, child: Expr, given: Expr | undefined,
   return suggestFix('Give this child its own id', edit);
 }
 
-/** In the application that depends on libcluster. */
+/** Suggests starting `Cluster.Supervisor` in the application that depends on libcluster. */
 export function withSupervisor(project: ProjectFacts): readonly Suggestion[] {
   const app = appAt(project.apps, project.dependencies.get('libcluster')?.place?.path ?? '')?.name;
   const topologies = 'Application.get_env(:libcluster, :topologies, [])';

@@ -9,14 +9,16 @@ import { machineTags } from '../../../libraries/ra';
 import type { ProjectContext, ProjectFacts } from '../../../project/project';
 import type { Place } from '../../../text/positions';
 
-/** Modules that are `:ra` machines: by behaviour, or named as one where a server is started in this file or the project. */
+/**
+ * Returns the file's `:ra` state machines: modules with `apply/3` that declare the behaviour, or that the project passes to a server start.
+ */
 export function machinesIn(file: FileFacts, context: ProjectContext): readonly ModuleDef[] {
   const isStarted = (name: string): boolean =>
     [...startedMachines(file), ...(context.project?.code.gather([':module,', /:ra\b/], startedMachines) ?? [])].includes(name);
   return file.modules.filter((m) => findFunction(m, 'apply', 3) && (m.behaviours.includes(':ra_machine') || isStarted(m.name)));
 }
 
-/** Modules of `{:module, Machine, config}` in calls that start `:ra` servers. */
+/** Returns each `Machine` in the `{:module, Machine, config}` argument of a call that starts `:ra` servers. */
 function startedMachines(file: FileFacts): readonly string[] {
   const given = callsTo(file, [':ra.start_cluster', ':ra.start_or_restart_cluster', ':ra.start_server']).flatMap(({ args }) => args);
   return given
@@ -24,10 +26,10 @@ function startedMachines(file: FileFacts): readonly string[] {
     .flatMap(([tag, module]) => (isAtom(tag, 'module') && module?.kind === 'alias' ? module.name : []));
 }
 
-/** What starts a member of a cluster on this node. */
+/** Functions that start a Raft member on this node. */
 export const serverStarts = [':ra.start_cluster', ':ra.start_or_restart_cluster', ':ra.start_server', ':ra.restart_server'];
 
-/** The calls that each replica runs for `apply/3`, by what is wrong with them, so that one cause is told once. */
+/** Yields the calls that every replica runs during `apply/3`, grouped by `causeOf` so that each cause is reported once. */
 export function* appliedCallsBy<Cause>(file: FileFacts, machine: ModuleDef, causeOf: (call: Call) => Cause | undefined) {
   const clauses = clausesOf(findFunction(machine, 'apply', 3));
   const calls = exprsRunBy(file, clauses, (e) => isEffect(file, e)).filter((e) => e.kind === 'call');
@@ -41,8 +43,8 @@ const localStores: readonly { readonly reads: RegExp; readonly writes: RegExp }[
 ];
 
 /**
- * Whether a call is to a table, the process dictionary or files that the machine both writes and reads: each replica's own storage.
- * The local servers that such a machine talks to may be part of that storage.
+ * Whether the call accesses per-replica storage: ETS, the process dictionary or files, if the machine both writes and reads them. In such a
+ * machine, calls to local GenServers count too, since they may be part of that storage.
  */
 export function isOwnStorage(file: FileFacts, machine: ModuleDef, call: Call): boolean {
   const name = calledName(call);
@@ -55,11 +57,11 @@ const ownStoresOf = onceFor((machine: ModuleDef, file: FileFacts) => {
   return localStores.filter(({ reads, writes }) => names.some((name) => reads.test(name)) && names.some((name) => writes.test(name)));
 });
 
-/** A function that is put into an effect, such as `{:log, indexes, fn … end}`: the leader runs it, once. */
+/** Whether `e` is an anonymous function inside an effect such as `{:log, indexes, fn … end}`. Only the leader runs it, once. */
 const isEffect = (file: FileFacts, e: Expr): boolean =>
   e.kind === 'fn' && [...ancestorsOf(file, e)].some((around) => /^(?:log|log_ext|mod_call|aux)$/.test(tagOf(around) ?? ''));
 
-/** Starts of clusters and servers that are given the machine and, behind it, the first members. */
+/** Returns the machine and initial-members arguments of each call that starts a cluster or server. */
 function raStarts(file: FileFacts): readonly { readonly machine: Expr; readonly members: Expr }[] {
   return callsTo(file, functionsThat('starts voters')).flatMap((call) => {
     const members = argumentOf(call, 'members');
@@ -68,7 +70,7 @@ function raStarts(file: FileFacts): readonly { readonly machine: Expr; readonly 
   });
 }
 
-/** The last element of `{:module, Machine, config}` wherever a server is given one, with what is written there. */
+/** Returns the `config` expression of each `{:module, Machine, config}` passed to a start call or as `machine:`. */
 export function machineArguments(file: FileFacts): readonly Expr[] {
   const machines = raStarts(file).map(({ machine }) => machine);
   machines.push(...collect(file.exprs, (e) => valueOfPair(e, 'machine') ?? []));
@@ -80,7 +82,7 @@ export function machineArguments(file: FileFacts): readonly Expr[] {
   return [...new Set(found)];
 }
 
-/** Where the first members of a cluster are given: to a start, or as `initial_members:` in the configuration of a server. */
+/** Returns the initial member lists: arguments of start calls, and `initial_members:` in a server's configuration. */
 export function firstMembers(file: FileFacts): readonly Expr[] {
   const given = raStarts(file).map(({ members }) => members);
   if (!file.calls.has(':ra.start_server') && !file.calls.has(':ra.start_cluster')) return given;
@@ -89,11 +91,11 @@ export function firstMembers(file: FileFacts): readonly Expr[] {
 
 export const isScript = (path: string): boolean => path.endsWith('.exs') || /(?:^|\/)(?:test|bench)\//.test(path);
 
-/** Where the project calls one of the functions, scripts aside. */
+/** Returns the project's calls to any of the functions, excluding scripts, tests and benchmarks. */
 export const callsInProject = ({ code }: ProjectFacts, names: readonly string[]): readonly Place[] =>
   names.flatMap((name) => code.callsTo(name)).filter(({ path }) => !isScript(path));
 
-/** The commands that a call is seen to send, also through a parameter. */
+/** Returns the literal commands that the call sends, including those that arrive through a parameter. */
 export function literalCommands(file: FileFacts, { args: [, command] }: Call): readonly Expr[] {
   const literals = (command ? originsOf(file, command) : []).flatMap((origin) => (origin.kind === 'constant' ? origin.at : []));
   return literals.filter(({ kind }) => kind === 'tuple' || kind === 'atom' || kind === 'map');

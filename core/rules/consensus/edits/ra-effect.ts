@@ -28,16 +28,16 @@ import { freshName } from '../../../lint/edits/names';
 import type { Suggestion } from '../../../lint/rule';
 import type { TextEdit } from '../../../text/positions';
 
-/** A call in `apply/3` whose result is not used: the side effect itself, or a function of the machine that has it. */
+/** A call in `apply/3` whose result is unused: either the side effect itself, or a call to a helper that performs it. */
 interface Site {
   readonly call: Call;
   readonly effect: string;
-  /** What holds the call in the block that ends with the result: the call, or an `if` or loop around it. */
+  /** The statement that contains the call: the call itself, or an enclosing `if` or loop. */
   readonly statement: Expr;
   readonly helper?: FunctionDef | undefined;
 }
 
-/** For every clause that runs one of the calls. Offered only if none of them stays. */
+/** Suggests returning the calls as effects from every `apply/3` clause that runs them. Offered only if all can be converted. */
 export function effectSuggestions(file: FileFacts, machine: ModuleDef, calls: readonly Call[]): readonly Suggestion[] {
   const edits: TextEdit[] = [];
   const helpers = new Set<FunctionDef>();
@@ -64,7 +64,9 @@ export function effectSuggestions(file: FileFacts, machine: ModuleDef, calls: re
   return suggestFix('Return it as an effect, which only the leader runs', ...edits);
 }
 
-/** What has to happen on each replica, returns a value that matters, or would block the leader on itself. */
+/**
+ * Matches calls that cannot become effects: they must run on each replica, return a needed value, or would make the leader wait for itself.
+ */
 const noEffect =
   /^(?::ets\.|Process\.put|:persistent_term\.|:timer\.(?:sleep|tc)|:telemetry\.span|:ra\.process_command|Node\.monitor|:erlang\.monitor)/;
 
@@ -104,7 +106,7 @@ function returnEffects(file: FileFacts, { clause }: FunctionClause, sites: reado
     if (!results.every((result) => result.kind === 'tuple' && result.items.length > 1 && resultsOf(clause.body).includes(result)))
       return undefined;
     const isList = statement !== call;
-    // With nothing but effects up to the result, no variable can be bound anew in between.
+    // Inline the effect if only other effects lie between it and the result, since then no variable can be rebound in between.
     const isInlined =
       !isList && results[0] === after.at(-1) && after.slice(0, -1).every((next) => sites.some((site) => site.call === next));
     const code = isInlined ? effect : freshName(file, call, (isList ? 'effects' : 'effect') + (index > 0 ? index + 1 : ''));

@@ -1,4 +1,4 @@
-/** Replaces what differs between the replicas of a machine with what the leader decided: a field of `meta`, or a part of the command. */
+/** Replaces nondeterministic calls in a `:ra` machine with a replicated value: a field of `meta`, or a new part of the command. */
 
 import { sitesLeadingTo } from '../../../analysis/solver/ways';
 import { callingClausesOf, everyCallSeen, localCallsOf } from '../../../analysis/values/data-flow';
@@ -28,7 +28,7 @@ const isApply = ({ def }: FunctionClause): boolean => def.name === 'apply' && de
 /** Replaces all calls of one cause: a machine that mixes two clocks is worse than before. */
 export function metaSuggestions(file: FileFacts, machine: ModuleDef, calls: readonly Call[]): readonly Suggestion[] {
   const isClock = calls.every(clockOf);
-  // The time is the same throughout a command, so it cannot measure one.
+  // `meta.system_time` is constant during a command, so it cannot replace two clock reads that measure a duration.
   const measures = calls.some((call) => isMonotonic(call) && !isOnlyOne(file, call, calls));
   const passed = !measures && !isPartial(file, calls) && passMeta(file, machine, calls);
   if (!passed) return [];
@@ -43,7 +43,7 @@ export function metaSuggestions(file: FileFacts, machine: ModuleDef, calls: read
   return suggestFix(title, ...passed.edits, ...edits);
 }
 
-/** Whether code that stays would compare its own monotonic time with the leader's time, or test the index for a reference. */
+/** Whether the replacement would break other code that still reads the monotonic clock or calls `is_reference`. */
 function isPartial(file: FileFacts, calls: readonly Call[]): boolean {
   const replaced = new Set<Expr>(calls);
   if (calls.some(isMonotonic) && monotonicReadsIn(file).some((read) => !replaced.has(read))) return true;
@@ -66,7 +66,7 @@ const isOnlyOne = (file: FileFacts, call: Call, calls: readonly Call[]): boolean
 
 const indexOf = ({ name }: Call, index: string): string | undefined => (/^(?:make_ref|unique_integer)$/.test(name) ? index : undefined);
 
-/** The same type and unit as the call returns, from milliseconds. */
+/** Returns code that converts `time` (milliseconds) to the type and unit that the call returns. */
 function timeOf(file: FileFacts, call: Call, time: string): string | undefined {
   const [unit, more] = call.args.map((arg) => textOf(file, arg.range));
   if (/^(?:system|os|monotonic)_time$/.test(call.name)) {
@@ -74,7 +74,7 @@ function timeOf(file: FileFacts, call: Call, time: string): string | undefined {
     return unit === ':second' ? `div(${time}, 1000)` : `System.convert_time_unit(${time}, :millisecond, ${unit ?? ':native'})`;
   }
   if (more || (unit && !/^:(?:milli|micro)?second$/.test(unit))) return undefined;
-  // Ecto rejects a `:utc_datetime_usec` of another precision.
+  // Keep the precision: Ecto rejects a `:utc_datetime_usec` value without microsecond precision.
   const precise =
     unit === ':second' ? `div(${time}, 1000)` : unit === ':millisecond' ? `${time}, :millisecond` : `${time} * 1000, :microsecond`;
   const conversions: Readonly<Record<string, string>> = {
@@ -86,7 +86,7 @@ function timeOf(file: FileFacts, call: Call, time: string): string | undefined {
   return name === 'DateTime.utc_now' ? now : conversions[name] && `DateTime.${conversions[name]}(${now})`;
 }
 
-/** Binds `meta` wherever the calls stand, passing it down from `apply/3` through private functions. */
+/** Returns edits that bring `meta` into scope at each call, by passing it down from `apply/3` through private functions. */
 function passMeta(
   file: FileFacts,
   machine: ModuleDef,
@@ -118,13 +118,13 @@ function passMeta(
   return { edits, nameAt };
 }
 
-/** One more parameter or argument, behind the last one or else behind the name. */
+/** Appends a parameter or argument after `last`, or after the function name if there is none yet. */
 function appendTo(file: FileFacts, nameEnd: number, last: Expr | undefined, code: string): TextEdit {
   if (last) return insertAt(last.range.end, `, ${code}`);
   return file.text[nameEnd] === '(' ? insertAt(nameEnd + 1, code) : insertAt(nameEnd, `(${code})`);
 }
 
-/** The literal commands that a file sends, also through a function of its own. */
+/** Returns the literal commands that the file sends, directly or through a local helper. */
 function commandsIn(file: FileFacts) {
   const commands = new Set(callsTo(file, [':ra.process_command', ':ra.pipeline_command']).flatMap((call) => literalCommands(file, call)));
   return [...commands].map((e) => ({ path: file.path, shape: shapeOf(e), ...extension(e) }));
@@ -132,7 +132,7 @@ function commandsIn(file: FileFacts) {
 
 const shapeOf = (e: Expr): string => `${atomOrTagOf(e)}/${e.kind === 'tuple' ? e.items.length : 0}`;
 
-/** How a command or its pattern gets one more element: `before`, the element and `after` replace `range`. */
+/** Describes how to append an element to a command or its pattern: replace `range` with `before + element + after`. */
 function extension(e: Expr) {
   const end = (e.kind === 'tuple' ? (e.items.at(-1) ?? e) : e).range.end;
   return e.kind === 'atom'
@@ -140,14 +140,14 @@ function extension(e: Expr) {
     : { range: { start: end, end }, before: ', ', after: '' };
 }
 
-/** The sender makes the call, once, and every replica gets its result. */
+/** Suggests making the call once in the sender and passing its result in the command, so that all replicas see the same value. */
 export function commandSuggestions(file: FileFacts, project: ProjectFacts | undefined, calls: readonly Call[]): readonly Suggestion[] {
   const others = project?.code.gather([/:ra\.(?:process|pipeline)_command/], commandsIn).filter(({ path }) => path !== file.path) ?? [];
   const edits: SuggestedEdit[] = [];
   for (const call of calls) {
     const clause = functionClauseOf(file, call);
     const command = clause?.clause.patterns[1];
-    // These are about the replica itself, and mean something else in the sender.
+    // Clocks and local stores describe the replica itself, so reading them in the sender would change the meaning.
     if (clockOf(call) || /^(?::ets|Process|:erlang\.get|:persistent_term)\b/.test(calledName(call))) return [];
     if (!clause || !command || !atomOrTagOf(command) || !isOncePerCommand(file, call, calls)) return [];
     const isShared = clause.def.clauses.some(
@@ -172,7 +172,7 @@ function nameFor({ module = '', name }: Call): string {
   return /uuid|make_ref|unique|generate/i.test(module + name) ? 'id' : /rand/.test(module + name) ? 'random' : 'input';
 }
 
-/** Safe where every call is `System.system_time(:millisecond)` in a clause of `apply/3` itself: that is what `meta.system_time` holds. */
+/** Returns a safe fix if every call reads the system time in milliseconds directly in `apply/3`, which is what `meta.system_time` holds. */
 export function useMeta(file: FileFacts, machine: ModuleDef, calls: readonly Call[]): Fix | undefined {
   const isSame = (call: Call): boolean =>
     /\.(?:system|os)_time$/.test(calledName(call)) &&

@@ -19,7 +19,10 @@ import type { ProjectFacts } from '../../../project/project';
 import type { Label } from '../../../text/labels';
 import type { TextEdit } from '../../../text/positions';
 
-/** Like `:ra.start/0` the function returns `:ok` or raises, but it leaves a running system alone. */
+/**
+ * Adds a `start_ra_system` helper, and calls it through `use`. Like `:ra.start/0` it returns `:ok` or raises, but it does not restart a
+ * running system.
+ */
 function withSystemStart(file: FileFacts, near: Call, label: Label | string, use: (call: string) => TextEdit): readonly Suggestion[] {
   const name = freshName(file, near, 'start_ra_system');
   const helper = addFunction(
@@ -41,7 +44,7 @@ function withSystemStart(file: FileFacts, near: Call, label: Label | string, use
 export const keepRunningSuggestions = (file: FileFacts, start: Call): readonly Suggestion[] =>
   withSystemStart(file, start, 'Start the default system without restarting :ra', (call) => replace(start.range, call));
 
-/** None for another system, whose configuration only the user knows. */
+/** Suggests starting the `:default` system. Other systems get no suggestion, because only the user knows their configuration. */
 export function startSystemSuggestions(file: FileFacts, server: Call): readonly Suggestion[] {
   const [system] = server.args;
   if (!system || !isAtom(definitionOf(file, system), 'default')) return [];
@@ -59,7 +62,7 @@ export function dataDirSuggestions(project: ProjectFacts): readonly Suggestion[]
   );
 }
 
-/** `given` is the argument, and `value` what it stands for. */
+/** Suggests passing the machine's config as a map. `given` is the argument as written, and `value` its resolved definition. */
 export function configMapSuggestions(file: FileFacts, given: Expr, value: Expr, project: ProjectFacts | undefined): readonly Suggestion[] {
   const isEmpty = isAtom(value, 'nil') || (value.kind === 'list' && value.items.length === 0);
   const isKeyword = value.kind === 'list' && !value.tail && value.items.every(({ kind }) => kind === 'pair');
@@ -75,7 +78,7 @@ export function configMapSuggestions(file: FileFacts, given: Expr, value: Expr, 
     : suggestTemplate({ title, caveat: '`init/1` has to read it as one.' }, edit);
 }
 
-/** For each module with an `init/1`, whether that ignores its argument or reads it only as a map can be read. */
+/** For each module with an `init/1`, returns whether it accepts a map: it ignores its argument, or reads it only with map operations. */
 function initsIn(file: FileFacts) {
   const readsMap = (e: Expr | undefined): boolean =>
     e?.kind === 'access' || e?.kind === 'field' || (e?.kind === 'call' && e.module === 'Map');

@@ -13,7 +13,10 @@ import { tabStop } from '../../../lint/suggestion';
 
 const unknownOutcome = tabStop('{:error, :timeout}');
 
-/** Only where callers already get error tuples: elsewhere one would be dropped or taken for the reply, and an exit is the same crash. */
+/**
+ * Suggests a `{:timeout, _}` clause, but only if the function already returns errors. Otherwise callers would drop the error tuple or
+ * mistake it for the reply, and exiting instead would be the same crash.
+ */
 export function timeoutClauseSuggestions(file: FileFacts, branch: Case): readonly Suggestion[] {
   const isLast = isLastStatement(file, branch) && endsFunction(file, branch);
   if (!isLast || !resultsOf(branch).some((result) => atomOrTagOf(result) === 'error')) return [];
@@ -23,7 +26,10 @@ export function timeoutClauseSuggestions(file: FileFacts, branch: Case): readonl
   );
 }
 
-/** `results` are the failures or the retries of the timeout's clause. None for `false`, whose callers would take an error tuple for success. */
+/**
+ * Suggests replacing `results`, the failures or retries in the timeout clause, with a timeout error. Not offered for `false`: callers would
+ * treat the truthy error tuple as success.
+ */
 export function unknownOutcomeSuggestions(file: FileFacts, results: readonly Expr[]): readonly Suggestion[] {
   const edits = results.flatMap((result) => {
     const reason = tupleItems(result)[1];
@@ -36,7 +42,7 @@ export function unknownOutcomeSuggestions(file: FileFacts, results: readonly Exp
   return edits.length === results.length ? suggestTemplate(label, ...edits) : [];
 }
 
-/** The sleep before a retry, else the result itself. */
+/** Returns the sleep call just before a retry, or else `result` itself. */
 function backoffBefore(file: FileFacts, result: Expr): Expr {
   const block = parentOf(file, result);
   const before = block?.kind === 'block' ? block.body.at(-2) : undefined;

@@ -1,4 +1,4 @@
-/** What the modules of the known libraries export, version by version, and the calls that name something else. */
+/** Loads the exports of known library modules per version, and finds calls to functions that they do not export. */
 
 import { codeAround } from '../../../analysis/summaries/project-code';
 import { ancestorsOf, callsTo, type FileFacts, moduleOf, onceFor, textOf } from '../../../elixir/facts';
@@ -13,11 +13,11 @@ import type { Context } from '../../../lint/rule';
 import { type ProjectFacts, versionOf } from '../../../project/project';
 import { nearest } from '../../../text/nearest';
 
-/** Arities by function. */
+/** Maps a function name to its arities. */
 export type Exports = ReadonlyMap<string, readonly number[]>;
 
 interface LibraryModule {
-  /** As `mix.exs` names it; `otp` for Erlang itself. */
+  /** The package name as in `mix.exs`, or `otp` for Erlang itself. */
   readonly library: string;
   /** From the oldest known version to the newest. */
   readonly versions: readonly { readonly version: string; readonly exports: Exports }[];
@@ -30,15 +30,15 @@ export interface UnknownFunction {
   readonly name: string;
   readonly arity: number;
   readonly library: string;
-  /** The versions that were looked at, oldest first. */
+  /** The library versions that were checked, oldest first. */
   readonly versions: readonly string[];
-  /** What these versions have. */
+  /** The union of the module's exports in those versions. */
   readonly exports: Exports;
-  /** Whether the project uses one of these versions. */
+  /** How well those versions cover the one that the project uses. */
   readonly coverage: Coverage;
 }
 
-/** By function that is often invented, what to call instead. */
+/** Maps a commonly invented function to advice on what to call instead. */
 export const instead = Object.fromEntries(libraries.flatMap((library) => Object.entries(library.instead ?? {})));
 
 export const knownModules = [...new Set(table.match(/\t[:A-Z][\w.]*/g))].map((column) => column.trim());
@@ -64,7 +64,7 @@ function parse(text: string): ReadonlyMap<string, LibraryModule> {
   return found;
 }
 
-/** Calls and captures, in the order of the text, of functions that no version of their library has that the project may be using. */
+/** Returns, in source order, the calls and captures of functions that are missing from every library version the project may use. */
 export function unknownFunctions(file: FileFacts, context: Context): readonly UnknownFunction[] {
   const found: UnknownFunction[] = [];
   const known = modules();
@@ -90,10 +90,10 @@ export function unknownFunctions(file: FileFacts, context: Context): readonly Un
   return found.sort((a, b) => a.at.range.start - b.at.range.start || a.at.id - b.at.id);
 }
 
-/** What every module has. */
+/** Matches compiler-generated functions, which are never reported. */
 const always = /^(?:__\w+__|module_info|behaviour_info)$/;
 
-/** The listed versions to compare with: the project's, else the nearest, else all; none where the table says nothing about the module. */
+/** Returns the listed versions to check against: the project's version, else the nearest, else all. Empty if the table does not apply. */
 function versionsIn(
   project: ProjectFacts | undefined,
   module: string,
@@ -128,13 +128,15 @@ function merged(all: readonly Exports[]): Exports {
   return new Map(all.flatMap((exports) => [...exports.keys()]).map((name) => [name, aritiesOf(name)]));
 }
 
-/** Functions for which the file asks whether there are any; `undefined` where the name is computed. */
+/** Returns the function names that the file tests with `function_exported?`. A computed name appears as `undefined`. */
 const askedFor = onceFor((file: FileFacts) => {
   const questions = callsTo(file, ['?.function_exported?', 'Kernel.function_exported?', ':erlang.function_exported']);
   return new Set(questions.map(({ args: [, name] }) => (name?.kind === 'atom' ? name.value : undefined)));
 });
 
-/** Written by someone who knows that the function may be missing: asked for first, rescued, or excepted from the compiler's warning. */
+/**
+ * Whether the code expects that the function may be missing: it tests `function_exported?`, rescues the error, or sets `no_warn_undefined`.
+ */
 function isConditional(file: FileFacts, at: Call | Capture): boolean {
   const asked = askedFor(file);
   if (asked.has(at.name) || asked.has(undefined)) return true;

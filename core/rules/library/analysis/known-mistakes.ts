@@ -1,4 +1,4 @@
-/** Calls of functions that do not exist, for which a rule of their own has better advice. */
+/** Detects calls to nonexistent functions for which a dedicated rule gives better advice than `unknown-library-function`. */
 
 import { codeAround } from '../../../analysis/summaries/project-code';
 import { definitionOf } from '../../../analysis/values/data-flow';
@@ -12,7 +12,10 @@ import { isBefore, type ProjectContext } from '../../../project/project';
 export const isMachineConfig = (file: FileFacts, e: Expr | undefined): boolean =>
   machineTags.includes(tagOf(e && definitionOf(file, e)) ?? '');
 
-/** Calls of `:ra` that lack the system, where the project's version asks for it; of an unknown version, what neither 2.x nor 3.x has. */
+/**
+ * Returns the `:ra` calls that lack the system argument required by the project's version. If the version is unknown, only those invalid in
+ * both 2.x and 3.x.
+ */
 export function callsWithoutSystem(
   file: FileFacts,
   { project }: ProjectContext,
@@ -26,14 +29,14 @@ export function callsWithoutSystem(
   });
 }
 
-/** Whether a name stands for a CRDT type that neither the library nor the project has. */
+/** Whether the name looks like a CRDT type but is defined by neither `delta_crdt` nor the project. */
 export function isUnknownCrdtType(file: FileFacts, context: ProjectContext, name: string): boolean {
   if (crdtModules.has(name) || isBefore(context.project, 'delta_crdt', '0.5.0') || codeAround(file, context.project).moduleNamed(name))
     return false;
   return name.startsWith('DeltaCrdt.') || (!name.includes('.') && typeNames.test(name));
 }
 
-/** Whether the call is one of a CRDT that does not exist: of a type that there is not, of the type as if it were a process, `mutate/2`. */
+/** Whether the call uses a nonexistent `delta_crdt` API: an unknown type, `AWLWWMap` called as if it were the process, or `mutate/2`. */
 export function isUnknownCrdtCall(file: FileFacts, call: Call, context: ProjectContext): boolean {
   const { module, name } = call;
   if (module === undefined || isBefore(context.project, 'delta_crdt', '0.5.0')) return false;

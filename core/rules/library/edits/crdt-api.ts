@@ -1,4 +1,4 @@
-/** The calls of `delta_crdt` that do what an invented type, function or operation was meant to do. */
+/** Edits that replace a nonexistent `delta_crdt` type, function or operation with its real equivalent. */
 
 import { isResultUsed, statementOf, statementsAfter } from '../../../analysis/values/result-branches';
 import { type FileFacts, isInCapture, parentOf, textOf } from '../../../elixir/facts';
@@ -20,7 +20,7 @@ export function mapTypeSuggestions(file: FileFacts, type: Range): readonly Sugge
   return [{ class: 'fix', title: `Use ${mapType}`, caveat, edits: [replace(type, mapType), ...removeAlias(file, name)] }];
 }
 
-/** The line that makes the alias, where the replaced name is its only use. */
+/** Removes the `alias` line for `name` if the code being replaced is its only use. */
 function removeAlias({ text }: FileFacts, name: string): readonly TextEdit[] {
   if (!/^\w+$/.test(name) || text.split(new RegExp(`\\b${name}\\b`)).length !== 3) return [];
   const line = new RegExp(String.raw`alias DeltaCrdt\.${name}\r?\n\s*`).exec(text);
@@ -32,7 +32,7 @@ export function addTypeSuggestions(options: Expr): readonly Suggestion[] {
   return first ? [{ class: 'fix', title: `Pass crdt: ${mapType}`, edits: [insertAt(first.range.start, `crdt: ${mapType}, `)] }] : [];
 }
 
-/** A function of a type, called as if the type were the process. */
+/** Suggests the `DeltaCrdt` function for a call made on the type module, such as `DeltaCrdt.AWLWWMap.put/3`. */
 export function typeCallSuggestions(file: FileFacts, call: Call): readonly Suggestion[] {
   if (call.local || call.applied) return [];
   const written = writtenModuleOf(file, call);
@@ -47,7 +47,7 @@ export function typeCallSuggestions(file: FileFacts, call: Call): readonly Sugge
   return suggestFix(`Call DeltaCrdt.${name}`, replace(call.callee, `DeltaCrdt.${name}`), ...removeAlias(file, written));
 }
 
-/** For `mutate(crdt, operation, arguments)`, also without the arguments. */
+/** Suggests `put`, `delete` or `drop` in place of `mutate(crdt, operation, arguments)` or `mutate(crdt, operation)`. */
 export function mutateSuggestions(file: FileFacts, call: Call): readonly Suggestion[] {
   const [crdt, op, list] = call.args;
   const given = !list ? (op?.kind === 'tuple' ? op.items.slice(1) : []) : list.kind === 'list' && !list.tail ? list.items : undefined;
@@ -64,7 +64,7 @@ export function mutateSuggestions(file: FileFacts, call: Call): readonly Suggest
   return name ? suggestFix(`Call DeltaCrdt.${name}`, returningOk(file, call, `DeltaCrdt.${name}(${[target, ...rest].join(', ')})`)) : [];
 }
 
-/** `code` returns the CRDT, where the call was taken to return `:ok`. */
+/** Replaces a call that is expected to return `:ok` with `code`, which returns the CRDT. Adds an explicit `:ok` where needed. */
 function returningOk(file: FileFacts, call: Call, code: string): TextEdit | undefined {
   const parent = parentOf(file, call);
   const replaced = parent?.kind === 'match' && isAtom(parent.pattern, 'ok') ? parent : call;
@@ -75,7 +75,7 @@ function returningOk(file: FileFacts, call: Call, code: string): TextEdit | unde
   return replaceCode(file, parent.range, `${code}\n${codeOf(file, parent.range, [replace(call.range, ':ok')])}`);
 }
 
-/** The call exits when it fails, so there is nothing to match. */
+/** Suggests removing the match on `:ok`. The call exits on failure, so there is nothing to check. */
 export function dropOkSuggestions(file: FileFacts, call: Call, ok: Expr): readonly Suggestion[] {
   const holder = parentOf(file, ok);
   const branch = holder?.kind === 'clause' ? parentOf(file, holder) : undefined;
@@ -88,7 +88,7 @@ export function dropOkSuggestions(file: FileFacts, call: Call, ok: Expr): readon
   return suggestFix({ title: 'Remove the match on :ok', caveat: 'The call exits on failure.' }, edit);
 }
 
-/** `put` and `delete` answer the CRDT where `mutate` answers `:ok`: only where nobody looks at it. */
+/** Replaces `mutate` with `put` or `delete`, but only if the result is unused: they return the CRDT, while `mutate` returns `:ok`. */
 export function modernCallFix(file: FileFacts, call: Call, name: string, args: readonly Expr[]): Fix | undefined {
   if (call.piped || call.applied || !call.parens || isResultUsed(file, call)) return undefined;
   const edits = [replace(call.range, `${prefixOf(file, call)}${name}(${args.map((arg) => textOf(file, arg.range)).join(', ')})`)];

@@ -1,4 +1,4 @@
-/** Rewrites a call of `:ra` that lacks the system. */
+/** Suggestions for a `:ra` call that lacks the system argument. */
 
 import { visibleListBehind } from '../../../analysis/nodes/visible-nodes';
 import { definitionOf } from '../../../analysis/values/data-flow';

@@ -1,4 +1,4 @@
-/** What to call in place of a function that its library does not export. */
+/** Edits that replace a call to a function that its library does not export. */
 
 import { type FileFacts, textOf } from '../../../elixir/facts';
 import { libraries } from '../../../libraries/index';
@@ -32,7 +32,7 @@ export function replacementSuggestions(file: FileFacts, unknown: UnknownFunction
   return edit ? [{ class: 'fix', title: 'Remove the last argument', edits: [edit] }] : [];
 }
 
-/** The nearest name, where it takes as many arguments. */
+/** Renames the call to the most similar exported function, if that has the same arity. */
 export function renameFix(file: FileFacts, unknown: UnknownFunction): Fix | undefined {
   const { at, name, arity, exports } = unknown;
   const meant = exports.has(name) || instead[`${unknown.module}.${name}`] ? undefined : meantFunction(unknown);

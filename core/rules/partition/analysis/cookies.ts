@@ -1,4 +1,4 @@
-/** Where the default cookie is set to reach a node: the connection that follows, and whether every node does the same. */
+/** Analyses a call that sets the default cookie: which connection follows it, and whether every node makes the same call. */
 
 import {
   type CallSite,
@@ -67,7 +67,7 @@ export function laterCalls(file: FileFacts, call: Call): readonly Call[] {
   return later.filter((e) => e.kind === 'call').filter((each) => precedes(file, call, each));
 }
 
-/** A connection that a caller makes afterwards, or that another function of the module makes. */
+/** Finds a connection that a caller opens after this function returns, or that another function of the module opens. */
 export function dialElsewhere(code: Code, site: CallSite): CallSite | undefined {
   const after = callersOf(code, site).flatMap(({ function: fn, at }) => callSitesInFunction(fn).slice(at + 1));
   const siblings = code.functionsOf(site.function.module).flatMap((fn) => (fn === site.function ? [] : callSitesInFunction(fn)));
@@ -76,7 +76,7 @@ export function dialElsewhere(code: Code, site: CallSite): CallSite | undefined 
 
 const loopsIn = (file: FileFacts) => file.exprs.filter(isEnumeration).map(({ range }) => range);
 
-/** False where one cookie is set for a list of nodes: that is how a node joins its own cluster. */
+/** Whether the cookie is set for a single node. False if one cookie serves a loop over nodes, which is how a node joins its own cluster. */
 export function reachesOneNode(code: Code, file: FileFacts, set: Call, direct: Call | undefined, dial: CallSite): boolean {
   const places = [placeOf(dial), ...(direct ? [{ path: file.path, range: direct.callee }] : [])];
   return !places.some(({ path, range }) =>
@@ -84,7 +84,7 @@ export function reachesOneNode(code: Code, file: FileFacts, set: Call, direct: C
   );
 }
 
-/** The node, as the function that sets the cookie names it. */
+/** Returns the argument of `direct` that holds the node to connect to. */
 export function targetOf(direct: Call, dial: CallSite): Expr | undefined {
   if (connectFunctions.includes(calledName(direct))) return direct.args[0];
   const step = stepAt(dial);

@@ -1,4 +1,4 @@
-/** Which node events the clauses of `handle_info/2` take. */
+/** Determines which node events the clauses of `handle_info/2` match. */
 
 import { isInOwnProcess } from '../../../analysis/processes/entry-points';
 import { mayHaveHiddenClauses } from '../../../analysis/processes/received-messages';
@@ -9,19 +9,19 @@ import { callsTo, enclosing, type FileFacts, type FunctionDef, functionClauseOf,
 import { type Call, type Clause, descendants, type Expr, isVariable, tupleItems } from '../../../elixir/ir';
 import { eventPatternsOf, type NodeEvent, type Subscription, subscriptionsOf } from './node-events';
 
-/** Events of nodes that no clause takes, so that the process crashes on them. */
+/** Node events that no clause matches, and that therefore crash the process. */
 export interface UnhandledEvents {
   readonly subscription: Subscription;
   readonly handler: FunctionDef;
-  /** In the order up, down; at least one. */
+  /** Never empty. `nodeup` comes before `nodedown`. */
   readonly events: readonly NodeEvent[];
-  /** Clauses that take these events of one node only: the tuples in their patterns. */
+  /** The tuple patterns that match these events for one specific node only. */
   readonly ofOneNode: readonly Expr[];
 }
 
 /**
- * The events that a process of this module has asked for and cannot take; undefined where every event may be taken, where clauses may come from
- * elsewhere, and where a clause waits for messages of another size, which never come.
+ * Returns the node events that the module's process subscribes to but does not match. Undefined if all may match, if clauses may be defined
+ * elsewhere, or if a clause expects the wrong tuple size.
  */
 export function unhandledEventsOf(file: FileFacts, module: ModuleDef): UnhandledEvents | undefined {
   const subscriptions = subscriptionsOf(file, module);
@@ -42,20 +42,20 @@ export function unhandledEventsOf(file: FileFacts, module: ModuleDef): Unhandled
   return { subscription, handler, events, ofOneNode };
 }
 
-/** Macros of the project, `@before_compile` and what is written in the module's body may define clauses. */
+/** Whether a macro, `@before_compile` or a call in the module body may define more clauses. */
 function mayHaveOtherClauses(module: ModuleDef): boolean {
   if (mayHaveHiddenClauses(module) || module.attributes.has('before_compile')) return true;
   return module.body.some((e) => e.kind === 'call' && e.local && (e.module !== 'Kernel' || e.name === 'defoverridable'));
 }
 
-/** Whether the call is made by the process of the module, and not by one that calls its functions or that it starts. */
+/** Whether the call runs in the module's own process, rather than in a client or a spawned process. */
 const isOfProcess = (file: FileFacts, call: Call): boolean => isInOwnProcess(file, call) && !enclosing(file, call, 'fn');
 
-/** A process that ends its subscription may have it for a while only, and wait for the events itself. */
+/** Whether the module unsubscribes. Its subscription may then be temporary, with the events awaited directly. */
 const unsubscribes = (file: FileFacts, module: ModuleDef): boolean =>
   callsTo(file, [':net_kernel.monitor_nodes'], module).some(({ args: [on] }) => constantOf(file, on) === ':false');
 
-/** Whether the clause matches the event of any node, as far as can be told: only a certain no is false. */
+/** Whether the clause may match the event for an arbitrary node. Returns true when unsure. */
 function mayTake(file: FileFacts, clause: Clause, event: NodeEvent, size: number): boolean {
   const [pattern, ...others] = clause.patterns;
   const node = (pattern ? [...descendants(pattern)] : []).flatMap((e) => tupleItems(e, size))[1];

@@ -7,9 +7,9 @@ import { functionsThat } from '../../../libraries/functions';
 
 export interface Subscription {
   readonly call: Call;
-  /** 2: `{:nodedown, node}`; 3: `{:nodedown, node, info}`. */
+  /** The size of the event tuples: 2 for `{:nodedown, node}`, 3 for `{:nodedown, node, info}`. */
   readonly size: 2 | 3;
-  /** What `info` is, of 3-tuples. */
+  /** The type of the third element, if `size` is 3. */
   readonly info?: 'list' | 'map';
 }
 
@@ -18,13 +18,13 @@ export type NodeEvent = 'nodeup' | 'nodedown';
 export interface EventPattern {
   /** The tuple in the pattern. */
   readonly tuple: Extract<Expr, { kind: 'tuple' }>;
-  /** Of `handle_info`, or of a `case` or `receive`: the one whose pattern the tuple is. */
+  /** The function, `case` or `receive` clause that has this pattern. */
   readonly clause: Clause;
   readonly event: NodeEvent;
   readonly size: number;
 }
 
-/** `:net_kernel.monitor_nodes(true, …)` of the module; undefined where an argument is not known. */
+/** Returns the module's `:net_kernel.monitor_nodes(true, …)` calls. An item is undefined if its arguments are not literals. */
 export function subscriptionsOf(file: FileFacts, module: ModuleDef): readonly (Subscription | undefined)[] {
   const calls = ownCallsTo(file, [':net_kernel.monitor_nodes/1', ':net_kernel.monitor_nodes/2'], module);
   return calls.flatMap((call): (Subscription | undefined)[] => {
@@ -32,7 +32,7 @@ export function subscriptionsOf(file: FileFacts, module: ModuleDef): readonly (S
     if (isAtom(on, 'false')) return [];
     if (on?.kind !== 'atom') return [undefined];
     if (!options) return [{ call, size: 2 }];
-    // An empty list or map asks for nothing more than the plain messages.
+    // Empty options give 2-tuples, and any option gives 3-tuples, so the options must be a literal.
     if (options.kind !== 'list' && options.kind !== 'map') return [undefined];
     return [children(options).length === 0 ? { call, size: 2 } : { call, size: 3, info: options.kind }];
   });

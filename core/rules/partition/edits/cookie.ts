@@ -21,7 +21,7 @@ export function cookieForOneNode(file: FileFacts, call: Call, target: Expr | und
   return offer(title, replaceCode(file, rest, `then(&${textOf(file, call.callee)}(${node}, &1))`));
 }
 
-/** The code for a value at an earlier place; undefined if it needs a variable that is bound later. */
+/** Returns code that computes `value` at the earlier position `place`. Undefined if it needs a variable that is bound later. */
 function codeAt(file: FileFacts, value: Expr, place: Call): string | undefined {
   const isBound = ({ at }: Binding): boolean => at.range.end <= place.range.start;
   const usable = [value, definitionOf(file, value, 1)].find(

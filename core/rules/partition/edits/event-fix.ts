@@ -9,7 +9,7 @@ import { indentationAt, lineEnding, type TextEdit } from '../../../text/position
 import type { UnhandledEvents } from '../analysis/event-clauses';
 import { type EventPattern, eventPatternsOf, type NodeEvent, type Subscription } from '../analysis/node-events';
 
-/** Adds a clause for each of the events behind another one of the same function, with a blank line between where that one has several lines. */
+/** Adds a no-op `handle_info/2` clause per event after the given clause, with a blank line between if that clause spans several lines. */
 function ignoreEvents(file: FileFacts, { clause }: FunctionClause, events: readonly NodeEvent[], { size }: Subscription): TextEdit {
   const { start, end } = clause.range;
   const newline = lineEnding(file.text);
@@ -20,7 +20,7 @@ function ignoreEvents(file: FileFacts, { clause }: FunctionClause, events: reado
   return insertAt(end, gap + clauses.join(newline));
 }
 
-/** Clauses after the last one of `handle_info/2`. */
+/** Returns a fix that appends no-op `handle_info/2` clauses for the unhandled events. */
 export function ignoreEventsFix(
   file: FileFacts,
   module: ModuleDef,
@@ -40,12 +40,12 @@ export function resizeFix(tuple: EventPattern['tuple'], size: 2 | 3): Fix | unde
   const [, node, info] = tuple.items;
   if (!node) return undefined;
   if (size === 3) return { title: 'Match the third element', edits: [insertAt(node.range.end, ', _info')] };
-  // What the body uses of the third element cannot be had from the pair.
+  // The third element can be dropped only if it is unused.
   if (!info || !isUnderscored(info)) return undefined;
   return { title: 'Match the 2-tuple', edits: [replace({ start: node.range.end, end: info.range.end }, '')] };
 }
 
-/** Subscribes to the 3-tuples that the clauses match, if they agree. */
+/** Suggests changing the subscription's options to get the 3-tuples that the clauses match, if all expect the same format. */
 export function subscribeAsMatched(
   file: FileFacts,
   { call, info }: Subscription,
@@ -55,7 +55,7 @@ export function subscribeAsMatched(
   const thirds = patterns.map(({ tuple }) => tuple.items[2]);
   const kinds = new Set(thirds.flatMap((e) => (isUnderscored(e) ? [] : (e?.kind ?? 'none'))));
   const wanted = kinds.has('map') ? 'map' : 'list';
-  // A variable is used as what the subscription sends today.
+  // A clause that binds the third element to a variable is assumed to rely on its current format.
   if (!on || kinds.has('none') || wanted === info || (kinds.size > 1 && (info !== undefined || wanted === 'map'))) return [];
   const written = options && info ? children(options).map((option) => textOf(file, option.range)) : [':nodedown_reason'];
   const entries = written.map((option) =>

@@ -1,4 +1,4 @@
-/** Completes what a process does on `:nodeup`: undoes it on `:nodedown`, and does it at the start for the connected nodes. */
+/** Edits for a process that tracks nodes on `:nodeup`: remove them on `:nodedown`, and start with the nodes that are already connected. */
 
 import { bindingAt, bindingOf, usesOf } from '../../../analysis/values/bindings';
 import { precedes, resultsOf } from '../../../analysis/values/data-flow';
@@ -23,7 +23,7 @@ import { tabStop } from '../../../lint/suggestion';
 import { contains, type Range, type TextEdit } from '../../../text/positions';
 import { type EventPattern, eventPatternsOf, type Subscription } from '../analysis/node-events';
 
-/** The code that removes the node from where `e` adds it; undefined if `e` is no such addition. */
+/** If `e` adds the node to a collection, returns code that removes it instead. */
 export function removalOf(file: FileFacts, e: Expr, node: string): string | undefined {
   const isNode = (item: Expr | undefined): boolean => isVariable(item, node);
   const isOnlyNode = (list: Expr): boolean => list.kind === 'list' && list.items.length === 1 && isNode(list.items[0]);
@@ -42,7 +42,7 @@ export function removalOf(file: FileFacts, e: Expr, node: string): string | unde
   return `${codeOf(file, { start: e.range.start, end: e.callee.end - e.name.length })}${opposite}(${[...before, node].join(', ')})`;
 }
 
-/** With `ignoresNodeup` the module has no clause for either event. */
+/** Suggests a `:nodedown` clause. Pass `ignoresNodeup` if `:nodeup` is unhandled too, to add a no-op clause for it. */
 export function nodedownSuggestions(
   file: FileFacts,
   module: ModuleDef,
@@ -79,10 +79,10 @@ function insertClauseAfter(file: FileFacts, { clause }: EventPattern, code: stri
   return insertAfter(file, clause.range, isLong ? `\n${code}` : code);
 }
 
-/** A longer clause is left to the user. */
+/** No `:nodedown` clause is derived from a `:nodeup` clause with more statements than this. */
 const statementLimit = 20;
 
-/** The clause for `:nodeup` with its additions turned into removals, and without the statements that they do not need. */
+/** Derives a `:nodedown` clause from the `:nodeup` clause: turns additions into removals, and drops unneeded statements. */
 function undo(file: FileFacts, { clause, tuple }: EventPattern): string | undefined {
   const [tag, node] = tuple.items;
   const binding = bindingAt(file, node);
@@ -125,7 +125,7 @@ function undo(file: FileFacts, { clause, tuple }: EventPattern): string | undefi
     end`;
 }
 
-/** `at` adds a node on `:nodeup`, and `start` is the empty collection of `init/1`. */
+/** Suggests initializing the state from `Node.list`. `at` adds a node on `:nodeup`, and `start` is the empty collection in `init/1`. */
 export function startWithNodes(file: FileFacts, subscription: Call, at: Expr, start: Expr): readonly Suggestion[] {
   const clause = functionClauseOf(file, at)?.clause;
   const [, node] = tupleItems(clause?.patterns[0]);

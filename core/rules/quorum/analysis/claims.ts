@@ -1,4 +1,4 @@
-/** Where a node makes itself the leader. */
+/** Finds leadership claims: places where a node makes itself the leader. */
 
 import { maxFunctions } from '../../../analysis/calls/call-graph';
 import { someWay } from '../../../analysis/solver/ways';
@@ -28,11 +28,11 @@ import { type Field, fieldsSetBy, namesOf, storeWriteOf, type Write, writesIn } 
 
 export const role = /^(?:leader(?:ship)?|master|primary|coordinator)$/;
 const taking = /^(?:become|promote|assume|announce|register|take|takeover|claim|declare|seize)(?:_|$)|^(?:make|elect)_(?:self|me|myself)/;
-/** Takeovers that do not say of what. */
+/** Matches function names such as `take_over` or `failover`, which do not mention a role. */
 const takingOver = /^(?:do_)?(?:take_?over|fail_?over|promote(?:_self)?|elect_self)!?$/;
 const leading = /^(?:lead|start_leading|(?:leader|master|primary)_loop|\w+_as_(?:leader|master|primary))$/;
 
-/** Whether a name is that of the node that leads. */
+/** Whether an identifier denotes the leader, such as `current_leader` or `master_node`. */
 export function namesLeader(name: string): boolean {
   return /leader|master|primary|coordinator/i.test(name) && role.test(wordsIn(name.replace(/_node$/, '')).at(-1) ?? '');
 }
@@ -48,7 +48,7 @@ export function isThisNode(file: FileFacts, e: Expr): boolean {
 export const claimsIn = onceFor((file: FileFacts): readonly Expr[] => {
   const patterns = patternIds(file);
   const claims = new Set(file.exprs.filter((e) => !patterns.has(e.id) && isClaim(file, e)));
-  // Values that are decided apart from their write, and states without keys.
+  // Also find role values that are computed away from their write, and states that have no keys.
   for (const module of file.modules.filter(isProcess)) {
     const isInitial = onceFor((value: Expr) => functionClauseOf(file, value)?.def.name === 'init');
     for (const write of writesIn(module, file)) {
@@ -73,7 +73,7 @@ function isKept(file: FileFacts, e: Expr): boolean {
   return isCut || open.some(({ kind, by }) => kind === 'returned' || (by.kind === 'call' && storeWriteOf(by)));
 }
 
-/** Whether a call is named like a claim, while its code is in the project and makes nobody the leader. */
+/** Whether a call only looks like a claim by its name: its code is in the project and makes no node the leader. */
 export function isOnlyNamed(file: FileFacts, claim: Expr, code: Code): boolean {
   if (claim.kind !== 'call' || claim.args.some((arg) => isRole(file, arg) || isThisNode(file, arg))) return false;
   const effectsOfCall = (callee: Callee) => described(file, code, callee, effectsIn);
@@ -89,7 +89,11 @@ export function isOnlyNamed(file: FileFacts, claim: Expr, code: Code): boolean {
 
 const effectsIn = (file: FileFacts) => perFunction(file, (def) => effectsOf(file, bodiesOf(def)));
 
-/** `takesLead`: the code records the role, takes a name, or starts work or heartbeats. `delegates` are the functions of other files that may do so. */
+/**
+ * Summarizes the effects of the code:
+ * - `takesLead`: it records the role, registers a name, or starts work or heartbeats.
+ * - `delegates`: the functions in other files that it calls, which may do the same.
+ */
 function effectsOf(file: FileFacts, code: readonly Expr[]) {
   const run = exprsRunBy(file, code).filter((e) => !patternIds(file).has(e.id) && !(e.kind === 'call' && calledFunction(file, e)));
   const isDelegate = (e: Expr): e is Call => e.kind === 'call' && !isOfLibrary(e) && !clients.includes(e.module ?? '');
@@ -112,7 +116,7 @@ export function isClaim(file: FileFacts, e: Expr): boolean {
   const [tag, second] = [tagOf(e) ?? '', e.items[1]];
   if (!second) return false;
   if (tag === 'next_state' || tag === 'noreply') return isRole(file, second.kind === 'tuple' ? (second.items[0] ?? second) : second);
-  // `{:leader, node()}`, sent or stored.
+  // Match `{:leader, node()}` passed to a call, to be sent or stored.
   return (
     parentOf(file, e)?.kind === 'call' && /^(?:new_|set_|i_am_(?:the_)?)?[a-z]+$/.test(tag) && namesLeader(tag) && isThisNode(file, second)
   );
@@ -122,14 +126,17 @@ export function claimedField(file: FileFacts, e: Expr): Field | undefined {
   return fieldsSetBy(file, e).find(({ key, value }) => takesRole(file, key, value));
 }
 
-/** Whether the write makes this node the leader, as the value or the name of its place says. */
+/** Whether the write makes this node the leader, judging by the value and by the name of its target. */
 export function writesRole(file: FileFacts, module: ModuleDef, { place, value }: Write): boolean {
   if (place.kind === 'store') return isClaim(file, place.call);
   if (place.kind === 'field') return takesRole(file, place.key, value);
   return isRole(file, value) || namesOf(module, place).some((name) => takesRole(file, name, value));
 }
 
-/** `node()` of `Agent.update(__MODULE__, fn _ -> node() end)`: a store that holds the leader, as its name, the function or the module says. */
+/**
+ * Returns the `node()` in a write such as `Agent.update(__MODULE__, fn _ -> node() end)`, if the name of the store, function or module
+ * shows that it holds the leader.
+ */
 function storedLeader(file: FileFacts, e: Expr): Expr | undefined {
   if (e.kind !== 'call') return undefined;
   const { key, value } = storeWriteOf(e) ?? {};
@@ -145,7 +152,7 @@ function isClaimingCall(file: FileFacts, call: Call): boolean {
   // In `register_with_master`, the master is another node.
   if (/\?$|^(?:register|announce)\w*_(?:with|to|at)_(?:leader|master|primary|coordinator)/.test(name)) return false;
   const [key, value] = args.slice(-2);
-  // `:persistent_term.put({__MODULE__, :leader}, node())`, `Application.put_env(:shop, :role, :primary)`.
+  // For example `:persistent_term.put({__MODULE__, :leader}, node())` or `Application.put_env(:shop, :role, :primary)`.
   if (/^(?:put|put_env|set)$/.test(name) && key && value) {
     const last = key.kind === 'tuple' ? key.items.at(-1) : key;
     return takesRole(file, last?.kind === 'atom' ? last.value : [...wordsOf(key)].join('_').replace(/_key$/, ''), value);
@@ -165,7 +172,7 @@ function isAboutRoles(file: FileFacts, e: Expr): boolean {
   return clause !== undefined && (mentionsRole(clause.clause) || /Standby|Leader|Failover/.test(clause.def.module.name));
 }
 
-/** `leader: node()`, `is_leader: true`, `role: :leader`. */
+/** Whether setting `key` to `value` makes this node the leader: `leader: node()`, `is_leader: true`, `role: :leader`. */
 export function takesRole(file: FileFacts, key: string, value: Expr): boolean {
   if (value.kind !== 'atom') return namesLeader(key.replace(/_(?:pid|id)$/, '')) && isSelf(file, value);
   if (value.value === 'true' && /^(?:is_)?active\??$/.test(key)) return isAboutRoles(file, value);
@@ -177,7 +184,7 @@ export const isSelf = (file: FileFacts, e: Expr): boolean =>
   comesOnlyFrom(file, e, 'this-node', 'self') ||
   (e.kind === 'field' && isVariable(e.subject, 'state') && /^(?:id|node|me|self|node_id|my_id)$/.test(e.name));
 
-/** `:leader`; `:active` where the module also has a standby. */
+/** Whether `e` is a leader role such as `:leader`. `:active` counts if the module also mentions `:standby`. */
 export function isRole(file: FileFacts, e: Expr): boolean {
   if (e.kind !== 'atom') return false;
   const module = e.value === 'active' ? moduleOf(file, e) : undefined;

@@ -1,4 +1,4 @@
-/** Forming a cluster: where code decides that this node is the first one, from what it can see. */
+/** Finds code that forms a new cluster when it sees no other node. */
 
 import { branchesAround, dependenciesOf, precedes } from '../../../analysis/values/data-flow';
 import { mayComeFrom } from '../../../analysis/values/origins';
@@ -9,17 +9,17 @@ import { clusterStarts } from '../../../libraries/ra';
 import { isThisNode } from './claims';
 import { timersFor } from './takeovers';
 
-/** A decision to form a cluster because no one else is seen. */
+/** A branch that forms a cluster because no other node is visible. */
 export interface Bootstrap {
-  /** What was asked: the condition, or the subject of a `case`. */
+  /** The check for other nodes: an `if` condition or the subject of a `case`. */
   readonly asked: Expr;
-  /** The call that forms it. */
+  /** The call that forms the cluster. */
   readonly forms: Call;
-  /** The call that waits before it asks. */
+  /** The sleep or timer that delays the check, if any. */
   readonly waits: Call | undefined;
 }
 
-/** Every decision of the file to form a cluster because no other node is seen. */
+/** Returns the file's cluster bootstraps in source order. */
 export function bootstrapsIn(file: FileFacts): readonly Bootstrap[] {
   const found = [...file.calls.values()].flat().flatMap((forms) => {
     const asked = formsCluster(forms) && askedAround(file, forms);
@@ -31,11 +31,11 @@ export function bootstrapsIn(file: FileFacts): readonly Bootstrap[] {
 function formsCluster(call: Call): boolean {
   const name = `${call.module}.${call.name}`;
   if (clusterStarts.includes(name) || doesAny(call, 'creates store')) return true;
-  // As `RaftedValue.start_link/2` is told to.
+  // `RaftedValue.start_link/2` forms a cluster when it gets this option.
   return call.args.some((arg) => atomOrTagOf(arg) === 'create_new_consensus_group');
 }
 
-/** What the innermost branch around the call asks, where the answer there means that no one else is seen. */
+/** Returns the innermost condition around the call whose outcome means that no other node is visible. */
 function askedAround(file: FileFacts, call: Call): Expr | undefined {
   for (const { branch, within } of branchesAround(file, call)) {
     if (branch.kind === 'if' && within === branch.consequent && isFounder(file, branch.condition)) return undefined;
@@ -49,7 +49,7 @@ function askedAround(file: FileFacts, call: Call): Expr | undefined {
   return undefined;
 }
 
-/** Whether a condition that holds (or does not) means that the visible nodes, or those of them that answer, are none. */
+/** Whether the condition evaluating to `holds` means that no node is visible, or that none answers. */
 function saysAlone(file: FileFacts, e: Expr, holds: boolean): boolean {
   if (e.kind === 'unary' && /^(?:not|!)$/.test(e.operator)) return saysAlone(file, e.operand, !holds);
   if (e.kind === 'binary' && /^[!=]==?$/.test(e.operator)) {
@@ -61,7 +61,7 @@ function saysAlone(file: FileFacts, e: Expr, holds: boolean): boolean {
   return e.module === 'Enum' && e.name === 'any?' && !holds && asksNodes(file, e.args[0]);
 }
 
-/** `node() == seed`, where the seed is not picked from the visible nodes: only one node founds the cluster. */
+/** Matches `node() == seed` with a seed that is not picked from the visible nodes. Only one node can then form the cluster. */
 function isFounder(file: FileFacts, e: Expr): boolean {
   if (e.kind !== 'binary' || !/^===?$/.test(e.operator)) return false;
   return (isThisNode(file, e.left) || isThisNode(file, e.right)) && !asksNodes(file, e);
@@ -75,7 +75,7 @@ const asksNodes = (file: FileFacts, e: Expr): boolean =>
 
 const sleepsIn = onceFor((clause: FunctionClause, file: FileFacts) => callsTo(file, ['Process.sleep', ':timer.sleep'], clause));
 
-/** The sleep, or the timer whose message is handled here, that comes before the question. */
+/** Returns the sleep before the check, or the timer whose message triggers the check. */
 function waitBefore(file: FileFacts, asked: Expr): Call | undefined {
   const clause = functionClauseOf(file, asked);
   const sleeps = clause ? sleepsIn(clause, file) : [];

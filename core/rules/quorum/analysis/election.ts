@@ -15,7 +15,7 @@ import { isNone } from './cluster-bootstrap';
 import { losesMembers } from './shrinking-members';
 import { comparesWithSelf } from './takeovers';
 
-/** In modules that are named for elections: the visible nodes, this one included, among which they elect. */
+/** Returns the candidate list, such as `[node() | Node.list()]`, of each module with `Elector` or `Election` in its name. */
 export function visibleCandidatesIn(file: FileFacts): readonly Expr[] {
   return file.modules.flatMap((module) => {
     const name = module.name.slice(module.name.lastIndexOf('.') + 1);
@@ -24,16 +24,16 @@ export function visibleCandidatesIn(file: FileFacts): readonly Expr[] {
     const lists = around.filter(
       (e) => e.kind === 'list' && allOrigins(originsOf(file, e), (o) => o.kind === 'nodes' && o.self && !o.counted),
     );
-    // An inlined list is next to its uses, which may guard it.
+    // Prefer an inlined copy of the list: it is next to its uses, which may guard it.
     const nodes = lists.find(({ range }) => range.origin) ?? lists[0];
-    // Where one of them is picked by its order, that is the election.
+    // Skip modules that pick a node by sort order: there the pick counts as the election.
     return nodes && !around.some((e) => pickAt(file, e)) ? [nodes] : [];
   });
 }
 
-/** One node that is taken out of the visible ones by their order: `hd(Enum.sort(nodes))`, `Enum.min([node() | Node.list()])`. */
+/** The selection of one visible node by sort order: `hd(Enum.sort(nodes))`, `Enum.min([node() | Node.list()])`. */
 export interface Pick {
-  /** The whole expression that picks. */
+  /** The whole selecting expression. */
   readonly at: Expr;
   readonly collection: Expr;
 }
@@ -51,7 +51,10 @@ const picking: ReadonlySet<string> = new Set([
   ':lists.last',
 ]);
 
-/** The pick that the value is, through names, branches, functions of the module and `node(pid)`. A stored leader is judged where it is stored. */
+/**
+ * Traces a value back to a node pick, through variables, branches, local functions and `node(pid)`. Stops at field reads, because a stored
+ * leader is checked where it is written.
+ */
 export function pickOf(file: FileFacts, value: Expr, code?: Code): Pick | undefined {
   const picked: Flow<Pick> = {
     stopAt: (_file, e, path) => path.length > 0 || e.kind === 'field',
@@ -69,12 +72,12 @@ function pickAt(file: FileFacts, e: Expr, code?: Code): Pick | undefined {
   return collection && areVisible(file, collection, code) ? { at: e, collection } : undefined;
 }
 
-/** `Enum.max_by(nodes, &:erlang.phash2({key, &1}))` gives each key a node (rendezvous hashing): that is no election. */
+/** Matches `Enum.max_by(nodes, &:erlang.phash2({key, &1}))`, which assigns each key to a node and is not an election. */
 function isPlacement({ args: [, ranking] }: Call): boolean {
   return ranking !== undefined && callsBelow(ranking).some((e) => e.name === 'phash2' && e.args[0]?.kind === 'tuple');
 }
 
-/** Whether the call takes one out of its first argument: itself, or as a function of the module that does so with its parameter. */
+/** Whether the call selects one item of its first argument, directly or through a local helper. */
 function picks(file: FileFacts, call: Call): boolean {
   const name = `${call.module}.${call.name}`;
   if (picking.has(name)) return true;
@@ -85,11 +88,11 @@ function picks(file: FileFacts, call: Call): boolean {
   );
 }
 
-/** A list of something about each node, such as its load. */
+/** Whether the list is built with `map` or `for`, and so may hold data about each node, such as its load. */
 const isMapped = (file: FileFacts, e: Expr): boolean =>
   ingredientsOf(file, e).some((part) => part.kind === 'for' || (part.kind === 'call' && part.name === 'map'));
 
-/** Certainly the visible nodes, members that are removed when they are lost, or a part of what a parameter calls connected nodes. */
+/** Whether the list holds only reachable nodes: the visible nodes, members that are removed when lost, or part of `connected_nodes`. */
 function areVisible(file: FileFacts, e: Expr, code?: Code): boolean {
   if (losesMembers(file, e)) return true;
   if (allOrigins(originsOf(file, e), (o) => o.kind === 'nodes' && !o.counted)) return true;
@@ -99,10 +102,13 @@ function areVisible(file: FileFacts, e: Expr, code?: Code): boolean {
   return areGiven(e);
 }
 
-/** Whether the nodes are those that a caller says are connected. */
+/** Whether the expression uses a variable named `connected_nodes`, which is trusted to hold the connected nodes. */
 export const areGiven = (nodes: Expr): boolean => [...descendants(nodes)].some((e) => isVariable(e, 'connected_nodes'));
 
-/** The visible nodes that are all compared by order with this one: `Enum.all?(Node.list(), &(&1 > node()))`, or none of which is before it. */
+/**
+ * Matches a test that this node ranks first among the visible ones: `Enum.all?(Node.list(), &(&1 > node()))`, or an empty filter for better
+ * nodes.
+ */
 export function rankedNodes(file: FileFacts, e: Expr, code?: Code): Pick | undefined {
   const none = e.kind === 'binary' && /^[!=]==?$/.test(e.operator) ? bothOrders(e).find(([, other]) => isNone(other))?.[0] : undefined;
   const selected = none ?? (e.kind === 'call' && calledName(e) === 'Enum.empty?' ? e.args[0] : undefined);
@@ -113,7 +119,7 @@ export function rankedNodes(file: FileFacts, e: Expr, code?: Code): Pick | undef
   return collection && test && comparesWithSelf(file, test) && areVisible(file, collection, code) ? { at: e, collection } : undefined;
 }
 
-/** The visible nodes of which a branch asks whether this node is the first: `case Enum.sort(nodes) do [^me | _] -> …`. */
+/** Matches a `case` that tests whether this node is the first visible one: `case Enum.sort(nodes) do [^me | _] -> …`. */
 export function firstNodeBranch(file: FileFacts, e: Expr, code?: Code): Pick | undefined {
   if (e.kind !== 'case') return undefined;
   const asks = e.clauses.some(({ patterns: [pattern] }) => {
@@ -123,6 +129,6 @@ export function firstNodeBranch(file: FileFacts, e: Expr, code?: Code): Pick | u
   return asks && areVisible(file, e.subject, code) ? { at: e.subject, collection: e.subject } : undefined;
 }
 
-/** The pick from which a value is computed. */
+/** Returns a node pick that the value is computed from, if any. */
 export const pickBehind = (file: FileFacts, value: Expr, code?: Code): Pick | undefined =>
   [...dependenciesOf(file, value)].flatMap((e) => (e.kind === 'call' || e.kind === 'variable' ? (pickOf(file, e, code) ?? []) : []))[0];

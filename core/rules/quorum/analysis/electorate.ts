@@ -26,7 +26,7 @@ export function electsAmongSome(file: FileFacts, module: ModuleDef, project: Pro
   return (project.umbrella && project.releases.length > 1) || startsOf(module, project).includes('by role') || exprs.some(selectsElsewhere);
 }
 
-/** Whether the code shows one such server on each node. */
+/** Whether every node runs exactly one instance of the server: it has no computed name and is not started conditionally. */
 export function runsOnEachNode(file: FileFacts, module: ModuleDef, project: ProjectFacts | undefined): boolean {
   const hasNameOfItsOwn = (e: Expr): boolean => {
     const name = e.kind === 'call' && /^GenServer\.start(?:_link)?$/.test(calledName(e)) ? keywordValue(e.args[2], 'name') : undefined;
@@ -35,7 +35,7 @@ export function runsOnEachNode(file: FileFacts, module: ModuleDef, project: Proj
   return !exprsIn(file, module).some(hasNameOfItsOwn) && (!project || startsOf(module, project).length === 0);
 }
 
-/** Whether a lock, a store, a registered name, a rank or a vote has a say in who leads. */
+/** Whether a lock, a shared store, a registered name, a rank or a vote also affects who leads. */
 export function hasOtherArbiter(file: FileFacts, module: ModuleDef): boolean {
   const exprs = exprsIn(file, module);
   const arbitrates = (e: Expr): boolean =>
@@ -55,12 +55,12 @@ const usesSharedStore = (call: Call): boolean =>
 
 const selectionsIn = (file: FileFacts): readonly number[] => file.exprs.flatMap((e) => (selectsNodes(file, e) ? e.id : []));
 
-/** The members of a group, or visible nodes that pass a test of something other than their order and their being there. */
+/** Whether `e` selects a subset of the nodes: a group's members, or visible nodes filtered by more than order or reachability. */
 function selectsNodes(file: FileFacts, e: Expr): boolean {
   if (e.kind === 'call' && libraryFunctionOf(e)?.visible) return !doesAny(e, 'lists nodes') && e.module !== ':erlang';
   const filters = e.kind === 'for' || /^Enum\.(?:filter|reject|split_with|group_by)$/.test(calledName(e));
   const nodes = filters ? visibleListOf(file, e) : undefined;
-  // A bully asks the nodes that beat it, which leaves nobody out.
+  // The bully algorithm contacts only higher-ranked nodes, which excludes no candidate.
   if (!nodes || ingredientsOf(file, nodes).some((part) => isOrderedWithSelf(file, part))) return false;
   const looksAtMore = (part: Expr): boolean =>
     part.kind === 'binary'
@@ -83,7 +83,7 @@ function testsOf(e: Expr): readonly Expr[] {
   return e.kind === 'call' ? e.args.slice(1, 2).map((test) => onlyClauseOf(test)?.body ?? test) : [];
 }
 
-/** The conditions under which a supervisor lists the module. */
+/** Returns the kind of condition for each place where the module is a conditional child of a supervisor. */
 const startsOf = (module: ModuleDef, { code }: ProjectFacts) =>
   code
     .filesNaming(module.name)
@@ -101,11 +101,14 @@ function conditionalChildrenIn(file: FileFacts): readonly { readonly child: stri
   });
 }
 
-/** Where the project makes up node names on loopback, if it has no other way to form a cluster. Such nodes have no fixed membership. */
+/**
+ * Returns where the project generates loopback node names, if it has no other way to form a cluster. Such a cluster has no fixed
+ * membership.
+ */
 export function loopbackClusterOf(project: ProjectFacts | undefined): Related | undefined {
   const joins = project?.code.gather([joining], joinsIn) ?? [];
   const made = joins.every(({ name }) => name) ? joins.find(({ name }) => name?.includes('#{')) : undefined;
-  // Signs other than calls come from a clustering library or a deployment.
+  // A sign of clustering without a dot is not a call, so it comes from a clustering library or a deployment.
   if (!made || project?.signs.some(({ what }) => !what.includes('.'))) return undefined;
   return { message: 'All nodes run on one machine, and their number is not fixed.', path: made.path, range: made.range };
 }

@@ -15,7 +15,7 @@ import { doesAny, libraryFunctionOf } from '../../../libraries/functions';
 
 export type GuardKind = 'quorum check' | 'lock' | 'conditional write' | 'consensus request' | 'name registration' | '`:global` lock';
 
-/** The kind of guard whose outcome the value of `e` is. */
+/** If `e` evaluates to the outcome of a guard, returns the guard's kind. */
 export function guardKindOf(file: FileFacts, e: Expr): GuardKind | undefined {
   if (checksQuorum(file, e) || comparesWithQuorum(file, e) || isMajority(file, e) || isSoleVoter(file, e)) return 'quorum check';
   if (e.kind !== 'call' && (lockOf(file, e)?.keeper ?? 'node') !== 'node') return 'lock';
@@ -28,7 +28,10 @@ export function guardKindOf(file: FileFacts, e: Expr): GuardKind | undefined {
   return taken || takesOver || does === 'starts singleton' ? 'name registration' : undefined;
 }
 
-/** A count is compared with half of a total, or the visible nodes or their replies with a required number. Half of a timeout is no quorum. */
+/**
+ * Whether `e` compares a count with half of a total, or the number of visible nodes or replies with a threshold. Comparisons of times are
+ * excluded.
+ */
 export function checksQuorum(file: FileFacts, e: Expr): boolean {
   const count = countsIn(file).get(e);
   if (count) return !ingredientsOf(file, count).some((part) => part.kind === 'call' && (clockOf(part) || doesAny(part, 'subtracts time')));
@@ -38,7 +41,7 @@ export function checksQuorum(file: FileFacts, e: Expr): boolean {
   );
 }
 
-/** Counts the results of a call to several nodes, or of one remote call for each item. The length of a single reply is no such count. */
+/** Whether `count` counts the replies to a multicall, or to remote calls made in a loop. The length of a single reply does not qualify. */
 function countsReplies(file: FileFacts, count: Expr): boolean {
   const counted = ingredientsOf(file, count).filter((part) => counting.has(calledName(part)));
   const parts = counted.flatMap((part) => ingredientsOf(file, part));
@@ -53,26 +56,26 @@ const countsIn = onceFor((file: FileFacts) => new Map(quorumComparisonsIn(file).
 
 const sidesOf = (e: Expr) => (e.kind === 'binary' && /^[<>]=?$/.test(e.operator) ? bothOrders(e) : []);
 
-/** `length(votes) >= state.quorum`: where the size is configured, no arithmetic shows what it is. */
+/** Recognizes `length(votes) >= state.quorum` by its names, because a configured quorum has no arithmetic to analyse. */
 const comparesWithQuorum = (file: FileFacts, e: Expr): boolean =>
   sidesOf(e).some(
     ([count, limit]) => !takesOneVote(e, limit) && ingredientsOf(file, count).some((part) => counting.has(calledName(part))),
   ) && ['quorum', 'majority', 'votes'].some((word) => wordsOf(e).has(word));
 
-/** `count > 0` or `count >= 1`, in either order or negated. `count > 1` is a majority of three. */
+/** Matches `count > 0` or `count >= 1`, in either order or negated. Not `count > 1`, which is a majority of three. */
 function takesOneVote(e: Expr, limit: Expr): boolean {
   if (e.kind !== 'binary' || limit.kind !== 'integer') return false;
   const mustExceed = /^(?:>|<=)$/.test(e.operator) === (limit === e.right);
   return limit.value + Number(mustExceed) <= 1;
 }
 
-/** `div(n, 2) + 1`, which may be compared in another module. */
+/** Matches `div(n, 2) + 1` by itself, because the comparison may be in another module. */
 function isMajority(file: FileFacts, e: Expr): boolean {
   const half = e.kind === 'binary' && e.operator === '+' ? halfBased(file, e) : undefined;
   return half !== undefined && needsOnly(half, 'majority');
 }
 
-/** `state.peers == []`, where a quorum is computed from that field: one vote is a majority of one. */
+/** Matches `state.peers == []` if a quorum is computed from that field: one vote is a majority of one. */
 function isSoleVoter(file: FileFacts, e: Expr): boolean {
   const tested =
     e.kind === 'binary' && e.operator === '==' && isEmptyList(e.right) ? e.left : calledName(e) === 'Enum.empty?' && children(e)[0];
@@ -80,7 +83,7 @@ function isSoleVoter(file: FileFacts, e: Expr): boolean {
   return !!tested && quorumComparisonsIn(file).some(({ total }) => ingredientsOf(file, total).some(isTested));
 }
 
-/** `:global.whereis_name(name) == self()` tells who won the registration. */
+/** Matches `:global.whereis_name(name) == self()`, which tests whether this process won the registration. */
 const holdsName = (file: FileFacts, e: Expr): boolean =>
   e.kind === 'binary' &&
   e.operator === '==' &&
@@ -94,7 +97,7 @@ export const lockKind = (e: Expr): GuardKind => (calledName(e).startsWith(':glob
 
 const conditionalSql = /^\W{0,20}(?:UPDATE\s[\s\S]{1,2000}\sWHERE\s|INSERT\s[\s\S]{1,2000}\sON CONFLICT\b)/i;
 
-/** A transaction counts where it writes on a condition: one that only reads is a query. */
+/** Whether the call takes a lock that is shared between nodes. A transaction counts only if it contains a conditional write. */
 export function takesLock(file: FileFacts, call: Call): boolean {
   const lock = lockOf(file, call);
   if (!lock || lock.keeper === 'node') return false;
@@ -109,7 +112,7 @@ export function waitsForLock(file: FileFacts, e: Expr): boolean {
   return lock?.waits === true && lock.keeper !== 'node';
 }
 
-/** A write that tells whether it won: by the number of rows, by a constraint, or by whose name the row has. */
+/** Whether the call is a write that reveals which node won: through the row count, a constraint, or the node name stored in the row. */
 function writesConditionally(file: FileFacts, call: Call): boolean {
   if (/^(?:unique_constraint|exclusion_constraint|optimistic_lock)$/.test(call.name)) return true;
   if (call.name === 'update_all') return doesAny(call, 'changes rows');

@@ -1,4 +1,4 @@
-/** The guards of an election: at the takeover, or wherever the role is read or given up. */
+/** Finds the guards of an election: at the takeover, or wherever the role is read or given up. */
 
 import { waysTo } from '../../../analysis/solver/ways';
 import { calledFunction } from '../../../analysis/values/data-flow';
@@ -22,21 +22,21 @@ import { guardOfStep, guardOfValue, guardOfWork, type Scope } from './guards';
 import { readsPlace, writesIn } from './state-writes';
 import { causesOf, type Takeover, waysToClaims } from './takeovers';
 
-/** The guard of a takeover, if each claim that it leads to has one. */
+/** Returns a guard if every claim that the takeover leads to has one, or if the role itself is guarded. */
 export function guardOfTakeover(scope: Scope, { reason, site }: Takeover): Related | undefined {
   const { file } = scope;
   const ways = waysToClaims(file).filter((way) => way.reason === reason);
   const distinct = new Map(ways.map(({ claim }) => [textOf(file, claim.range), claim]));
   if ([...distinct.values()].every((claim) => isOnlyNamed(file, claim, scope.code)))
     return { message: 'Only a name suggests an election: the code behind this call sets no leader.', range: site.range };
-  // `become_leader()` only leads to the claims in its body.
+  // Skip a call such as `become_leader()`, and check the claims in its body instead.
   const passed = new Set(ways.flatMap(({ path }) => path.slice(0, -1)));
   const inner = ways.filter(({ claim }) => !(claim.kind === 'call' && passed.has(claim) && calledFunction(file, claim)));
   const guardOf = (way: Takeover) => guardOfClaim(scope, way.claim, way.site);
   return inner.every(guardOf) ? firstFound(inner, guardOf) : guardOfRole(scope, moduleOf(file, site));
 }
 
-/** The guard on every way to a claim that passes `site`, or in the function that the claim calls. */
+/** Returns a guard if every path through `site` to the claim has one, or if the function that the claim calls has one. */
 export function guardOfClaim(scope: Scope, claim: Expr, site = claim): Related | undefined {
   const causes = (e: Expr) => causesOf(scope.file, e);
   const leadsFromSite = (e: Expr) => [...waysTo([e], { callers: causes })].some((way) => way.site === site);

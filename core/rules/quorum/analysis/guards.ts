@@ -1,4 +1,4 @@
-/** Guards whose result decides a step, in the step's own function or behind functions of any module. */
+/** Finds guards whose result controls a piece of code, in the same function or through calls into any module. */
 
 import { defineFlow } from '../../../analysis/solver/flow';
 import { everyWay, inFile } from '../../../analysis/solver/ways';
@@ -37,22 +37,25 @@ export interface Scope {
   readonly except?: readonly GuardKind[];
 }
 
-/** Besides the value of an expression, a guard may decide whether it runs, whether it returns, whether it does its work, and whether it succeeds. */
+/**
+ * Pseudo-selectors for the guard flow. Instead of an expression's value, they trace what decides whether it runs, returns, does its work,
+ * or succeeds.
+ */
 export const runs: Selectors = ['#runs'];
 const returns: Selectors = ['#returns'];
 const works: Selectors = ['#works'];
 const succeeds: Selectors = ['#succeeds'];
-/** What a function is called. */
+/** Pseudo-selector that judges a function by its name alone. */
 const named: Selectors = ['#named'];
 
 interface Found {
   readonly kind: GuardKind;
-  /** The function whose name says so. That counts only if the project lacks its code. */
+  /** Set if the guard is inferred from this function name. Such a guard counts only if the function's code is not in the project. */
   readonly name?: string;
 }
 
 export const guards = defineFlow<Found>('guards', {
-  // The whole state, and the role in it, are written under every condition of the module.
+  // Stop at a callback's whole state and at the role in it: they depend on every condition in the module.
   stopAt(file, e, path) {
     const { owner, index } = parameterAt(file, e) ?? {};
     const isState = owner?.def.callback !== undefined && index === owner.def.arity - 1;
@@ -74,7 +77,7 @@ export const guards = defineFlow<Found>('guards', {
     if (fails(e)) return path[0] === returns[0] ? conditionsOf(file, e) : [];
     const def = e.kind === 'call' ? calledFunction(file, e) : undefined;
     if (def && path[0] === returns[0] && !mayHoldUp(def, file)) return [];
-    // The solver enters the functions of the project.
+    // Leave project functions to the flow solver, which follows calls into them.
     if (def || (e.kind === 'call' && e.module !== undefined && !isOfLibrary(e))) return undefined;
     return path[0] === returns[0] ? awaitedBy(e) : workOf(e);
   },
@@ -91,7 +94,7 @@ export const guards = defineFlow<Found>('guards', {
   },
 });
 
-/** The values that the module stores under the key that a read of the process dictionary or of a persistent term asks for. */
+/** For a `Process.get` or `:persistent_term.get`, returns the values that the module puts under the same key. */
 function valuesPutFor(file: FileFacts, read: Expr): readonly Expr[] {
   if (read.kind !== 'call' || read.name !== 'get' || (read.module !== 'Process' && read.module !== ':persistent_term')) return [];
   const keyOf = ({ args: [key] }: Call) => key && textOf(file, key.range);
@@ -100,7 +103,7 @@ function valuesPutFor(file: FileFacts, read: Expr): readonly Expr[] {
   );
 }
 
-/** What decides whether `e` runs once its function is called. */
+/** Returns what decides whether `e` runs within its function: conditions, earlier statements, and calls that take an enclosing closure. */
 function gatesOf(file: FileFacts, e: Expr): readonly Part[] {
   const runners = [...ancestorsOf(file, e)].flatMap((fn) => (fn.kind === 'fn' ? (parentOf(file, fn) ?? []) : []));
   return [...conditionsOf(file, e), ...each(statementsBefore(file, e), returns), ...each(runners, works)];
@@ -108,7 +111,7 @@ function gatesOf(file: FileFacts, e: Expr): readonly Part[] {
 
 const fails = (e: Expr): boolean => /^Kernel\.(?:raise|exit|throw)$/.test(calledName(e));
 
-/** Whether a function has anything that can keep it from returning. Most have not, and are not entered for each of their calls. */
+/** Whether anything in the function may raise or block. Most functions cannot, which saves tracing into them at every call. */
 const mayHoldUp = onceFor((def: FunctionDef, file: FileFacts): boolean =>
   exprsRunBy(file, bodiesOf(def)).some(
     (e) =>
@@ -118,7 +121,7 @@ const mayHoldUp = onceFor((def: FunctionDef, file: FileFacts): boolean =>
   ),
 );
 
-/** A statement returns if its assertion holds, and if its parts return. */
+/** Returns what a statement needs in order to return: its subexpressions must return, and its pattern must match. */
 function awaitedBy(e: Expr): readonly Part[] {
   if (e.kind !== 'match') return e.kind === 'fn' ? [] : each(children(e), returns);
   const asserted = valuesIn(e.pattern);
@@ -128,7 +131,7 @@ function awaitedBy(e: Expr): readonly Part[] {
   ];
 }
 
-/** The last statement that calls something is the work of a block: `:ok` or the state at its end is not. */
+/** Returns the parts to trace for a block's main work, which is its last statement with a call. A trailing `:ok` or `state` is skipped. */
 function workOf(e: Expr): readonly Part[] {
   const results = resultsOf(statementsOf(e).filter(hasCalls).at(-1) ?? e);
   return [...each(results, runs), ...each(results, works)];
@@ -137,7 +140,7 @@ function workOf(e: Expr): readonly Part[] {
 const isBody = (file: FileFacts, e: Expr): boolean => functionClauseOf(file, e)?.clause.body === e;
 const hasCalls = (e: Expr): boolean => hasPart(e, 'call', 'apply');
 
-/** What a value is computed from. The solver itself knows the parts of collections, and enters the functions of the file. */
+/** Returns the operands that a value is computed from. Collection parts and local calls are left to the flow solver. */
 function operandsOf(file: FileFacts, e: Expr, isWhole: boolean): readonly Part[] {
   const isComputed =
     e.kind === 'call' ? !calledFunction(file, e) && (isWhole || !plain.has(e.module ?? '')) : /^(?:bi|u)nary$/.test(e.kind);
@@ -146,14 +149,14 @@ function operandsOf(file: FileFacts, e: Expr, isWhole: boolean): readonly Part[]
     : [];
 }
 
-/** What chooses among the values that `e` may have. A flag records the branch in which it was set. */
+/** Returns the parts that decide which value `e` takes. A literal `true` is treated as a flag for the branch that sets it. */
 function choicesOf(file: FileFacts, e: Expr): readonly Part[] {
   const parent = parentOf(file, e);
   const isFlag = isAtom(e, 'true') && !claimsIn(file).includes(parentOf(file, parent ?? e) ?? e);
   return each(branchEndsOf(e) ?? (isFlag || isBody(file, e) ? [e] : []), runs);
 }
 
-/** What the name of a function outside the file, or of one that is called without parentheses, promises. */
+/** Infers a guard from a name such as `has_quorum?`, for a function outside the file or one called without parentheses. */
 function declarationOf(file: FileFacts, e: Expr): Found | undefined {
   const isForeign = e.kind === 'call' ? !calledFunction(file, e) && !isOfLibrary(e) : e.kind === 'variable' && !bindingOf(file, e);
   if (!isForeign) return undefined;
@@ -162,7 +165,7 @@ function declarationOf(file: FileFacts, e: Expr): Found | undefined {
   return hasWord(name, /^(?:leases?|locks?|mutex|raft|etcd|consul|zookeeper)$/) ? { kind: 'lock', name } : undefined;
 }
 
-/** The nearest source of `guards` that counts. */
+/** Returns the nearest guard among the flow's sources that the scope accepts. Prefers one proven by code to one inferred from a name. */
 export function guardAmong({ code, except = [] }: Scope, sources: readonly { found: Found; at: Place }[]): Related | undefined {
   const counting = sources.filter(({ found: { kind, name } }) => !except.includes(kind) && !(name && code.functionsNamed(name).length > 0));
   const { found, at } = counting.find(({ found }) => !found.name) ?? counting[0] ?? {};
@@ -174,7 +177,7 @@ export function guardAmong({ code, except = [] }: Scope, sources: readonly { fou
 const guardOf = (scope: Scope, e: Expr, path: Selectors): Related | undefined =>
   guardAmong(scope, guards.into(scope.file, e, scope.code, path).sources);
 
-/** The nearest guard, if every way along `next` meets one. */
+/** Returns the nearest guard if every path along `next` has one. */
 function onEveryWay(start: Expr, next: (e: Expr) => readonly Expr[], guardAt: (e: Expr) => Related | undefined): Related | undefined {
   const met = new Map<Expr, Related | undefined>();
   const stopAt = (e: Expr) => met.set(e, guardAt(e)).get(e) && true;
@@ -182,14 +185,14 @@ function onEveryWay(start: Expr, next: (e: Expr) => readonly Expr[], guardAt: (e
   return found && met.get(found);
 }
 
-/** The guard that decides whether `e` runs, in its function or on every way to it in the file. */
+/** Returns the guard that decides whether `e` runs, in its own function or on every call path to it in the file. */
 export const guardOfStep = (scope: Scope, e: Expr, callers = inFile(scope.file).callers): Related | undefined =>
   onEveryWay(e, callers, (site) => guardOf(scope, site, runs));
 
-/** The guard that a call is, or on which it makes its own work depend. */
+/** Returns the call itself if it is a guard, or else the guard that the callee's work depends on. */
 export const guardOfWork = (scope: Scope, e: Expr): Related | undefined => guardOf(scope, e, guardKindOf(scope.file, e) ? [] : works);
 
-/** The guard that the value is computed from, or that it meets wherever it is used: `first?() and quorum?()`. */
+/** Returns a guard that the value is computed from, or that accompanies each of its uses: `first?() and quorum?()`. */
 export function guardOfValue(scope: Scope, value: Expr): Related | undefined {
   const { file } = scope;
   const guardOfUse = (e: Expr) =>
@@ -204,7 +207,7 @@ function branchesDecidedBy(file: FileFacts, e: Expr): readonly Expr[] {
   return branch ? branchesOf(branch) : [];
 }
 
-/** Where a value goes next, until it is stored or decides some work. A log line is no use. */
+/** Returns the expressions that the value flows into next, ignoring logging. Empty once it is stored or controls a branch with calls. */
 function usesOf(file: FileFacts, e: Expr): readonly Expr[] {
   const parent = parentOf(file, e);
   const isStored = parent?.kind === 'pair' || (parent?.kind === 'tuple' && parentOf(file, parent)?.kind !== 'case');

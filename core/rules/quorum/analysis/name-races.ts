@@ -1,4 +1,4 @@
-/** Leadership that goes to whoever registers a `:global` name first. */
+/** Finds elections in which the first process to register a `:global` name becomes the leader. */
 
 import { conditionsOf } from '../../../analysis/values/control-dependence';
 import { bodiesOf, exprsRunBy, ingredientsOf, resultsOf } from '../../../analysis/values/data-flow';
@@ -17,7 +17,9 @@ export interface NameRace {
   readonly claim: Expr | undefined;
 }
 
-/** Of each module, the registration that is repeated on a timer or when the holder goes down, if the module calls the holder its leader. */
+/**
+ * Returns, per module, a `:global` registration that is retried from `handle_info/2`, if the module treats the name's holder as its leader.
+ */
 export function nameRacesIn(file: FileFacts): readonly NameRace[] {
   return file.modules.flatMap((module) => {
     const registrations = callsTo(file, [':global.register_name'], module);
@@ -30,7 +32,7 @@ export function nameRacesIn(file: FileFacts): readonly NameRace[] {
     const claims = claimsRunBy(file, clause.clause);
     const claim = claims.find((e) => claimedField(file, e)) ?? claims[0];
     const name = wordsOf(...registration.args.slice(0, 1).flatMap((arg) => ingredientsOf(file, arg)));
-    // A singleton that is only ever active, and brings a resolver, expects a second holder in a partition.
+    // A process that passes a conflict resolver and only calls itself "active" is a singleton that expects a duplicate during a partition.
     const isSingleton = registration.args.length === 3 && claims.every((e) => wordsOf(e).has('active'));
     return (claim && !isSingleton) || name.has('leader') || name.has('master') ? { module, registration, claim } : [];
   });
@@ -38,12 +40,12 @@ export function nameRacesIn(file: FileFacts): readonly NameRace[] {
 
 const runBy = onceFor((statement: Expr, file: FileFacts) => exprsRunBy(file, [statement]));
 
-/** Registrations whose result is dropped, each with the code after it in which the loser acts as the leader too. */
+/** Returns registrations whose result is discarded, each with the later code in which the loser also acts as the leader. */
 export function uncheckedRacesIn(file: FileFacts): readonly { readonly registration: Call; readonly claim: Expr }[] {
   const looksUp = (e: Expr) => e.kind === 'call' && doesAny(e, 'finds processes');
   return registrationsIn(file).flatMap(({ call }) => {
     const after = isDiscarded(file, call) && libraryFunctionOf(call)?.taken ? statementsAfter(file, statementOf(file, call)) : [];
-    // A later lookup tells who won.
+    // A later lookup of the name counts as checking who won.
     if (after.some((statement) => runBy(statement, file).some(looksUp))) return [];
     const results = after.slice(-1).flatMap(resultsOf);
     const followsLookup = conditionsOf(file, call).some(([condition]) => ingredientsOf(file, condition).some(looksUp));

@@ -6,10 +6,10 @@ import { hasWord } from '../../../analysis/values/name-words';
 import { exprsIn, type FileFacts, functionClauseOf, type ModuleDef, onceFor } from '../../../elixir/facts';
 import type { Expr } from '../../../elixir/ir';
 
-/** Names of functions that take a member out: triggers. */
+/** Name suffixes of functions that remove a member. Also used as rule triggers. */
 export const departures: readonly string[] = ['member', 'node', 'peer'].flatMap((who) => [`${who}_left`, `${who}_down`, `remove_${who}`]);
 
-/** Whether the collection is made from such a set. */
+/** Whether the collection derives from a member set from which lost nodes are removed. */
 export function losesMembers(file: FileFacts, collection: Expr): boolean {
   return traceBack(file, { ...shrinking, from: removesLostNode }, [[collection, []]]).sources.length > 0;
 }
@@ -20,7 +20,7 @@ function removesLostNode(file: FileFacts, e: Expr): boolean {
   return (departures.some((name) => def.name.endsWith(name)) && isAboutNodes(def.module, file)) || runsOnMessage(file, e, 'nodedown');
 }
 
-/** A team or a lobby also has members who leave, and a leader. */
+/** Whether the module mentions nodes or a cluster. This excludes a team or a lobby, which also has a leader and members who leave. */
 const isAboutNodes = onceFor((module: ModuleDef, file: FileFacts): boolean =>
   [module.name, ...exprsIn(file, module).map(nameOf)].some((name) => hasWord(name, /^(?:nodes?|cluster)$/)),
 );

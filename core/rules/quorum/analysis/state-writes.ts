@@ -1,4 +1,4 @@
-/** What a module writes where: the parts of a server's state, and the stores of the node. */
+/** Lists a module's writes to its server state and to node-local stores. */
 
 import { patternIds } from '../../../analysis/summaries/field-writes';
 import { bindingOf, parameterBehind } from '../../../analysis/values/bindings';
@@ -7,7 +7,7 @@ import { wholePatterns } from '../../../analysis/values/pattern-matching';
 import { addToGroup, exprsIn, type FileFacts, functionClauseOf, type ModuleDef, onceFor, parentOf, textOf } from '../../../elixir/facts';
 import { type Call, calledName, type Expr, pairsOf, tagOf, tupleItems } from '../../../elixir/ir';
 
-/** `id` is the same for all writes of one place. */
+/** The target of a write. All writes to the same target share its `id`. */
 export type Place = { readonly id: string } & (
   | { readonly kind: 'whole' }
   | { readonly kind: 'item'; readonly index: number }
@@ -17,11 +17,11 @@ export type Place = { readonly id: string } & (
 
 export interface Write {
   readonly place: Place;
-  /** The map, call or state that writes. */
+  /** The expression that performs the write: a map, a call or a returned state. */
   readonly at: Expr;
-  /** The value as it stands there. */
+  /** The value expression as it appears in the write. */
   readonly written: Expr;
-  /** One of the values that this may be. */
+  /** One of the values that `written` may resolve to. */
   readonly value: Expr;
 }
 
@@ -47,14 +47,14 @@ export const writesIn = onceFor((module: ModuleDef, file: FileFacts): readonly W
   });
 });
 
-/** The state in what a callback of a `GenServer` returns. */
+/** Returns the state element of a `GenServer` callback's result tuple. */
 function stateReturnedBy(file: FileFacts, e: Expr): Expr | undefined {
   const tag = tagOf(e);
   const isInitial = tag === 'ok' && functionClauseOf(file, e)?.def.name === 'init';
   return tupleItems(e)[tag === 'reply' ? 2 : tag === 'noreply' || isInitial ? 1 : -1];
 }
 
-/** What the value may be, through branches, variables, and the functions of the file. */
+/** Resolves `e` to its possible values, through branches, variables and the file's functions. */
 function valuesOf(file: FileFacts, e: Expr, hops = 4): readonly Expr[] {
   const known = valuesByHops(e);
   const valuesOfResult = (result: Expr): readonly Expr[] => {
@@ -62,7 +62,7 @@ function valuesOf(file: FileFacts, e: Expr, hops = 4): readonly Expr[] {
     const parameter = parameterBehind(file, result);
     const next = parameter ? argumentsPassedTo(file, parameter.clause.def, parameter.index) : definitionsOf(file, result);
     const values = next.flatMap((each) => valuesOf(file, each, hops - 1));
-    // A variable for this node or process stands for itself, so that a claim is where it is written.
+    // Leave a variable that holds `node()` or `self()` unresolved, so that the leadership claim is located at the write.
     const isSelf = result.kind === 'variable' && values.every((value) => /\.(?:node|self)$/.test(calledName(definitionOf(file, value))));
     return next.length === 0 || isSelf ? [result] : values;
   };
@@ -71,11 +71,11 @@ function valuesOf(file: FileFacts, e: Expr, hops = 4): readonly Expr[] {
 
 const valuesByHops = onceFor((_: Expr): (readonly Expr[])[] => []);
 
-/** What the callbacks call the state, or an item of it: `leader` of `handle_info(_, {leader, term})`. */
+/** Returns the variable names that callbacks give to the state or to one of its items: `leader` in `handle_info(_, {leader, term})`. */
 export const namesOf = (module: ModuleDef, place: Place): readonly string[] =>
   stateNamesIn(module).get(place.kind === 'item' ? place.index : -1) ?? [];
 
-/** By the index of the item, and -1 for the whole state. */
+/** Maps a tuple index, or -1 for the whole state, to the variable names bound to it. */
 const stateNamesIn = onceFor((module: ModuleDef): ReadonlyMap<number, readonly string[]> => {
   const states = module.functions
     .filter(({ name }) => name.startsWith('handle_'))
@@ -88,7 +88,7 @@ const stateNamesIn = onceFor((module: ModuleDef): ReadonlyMap<number, readonly s
   return new Map([...names].map(([index, all]) => [index, [...new Set(all)]]));
 });
 
-/** `state.role`, or a variable that a callback's head binds to that part of the state. */
+/** Whether `e` reads `place`: as `state.role`, or as a variable that a callback's head binds to that part of the state. */
 export function readsPlace(file: FileFacts, e: Expr, place: Place): boolean {
   if (e.kind === 'field') return place.kind === 'field' && e.name === place.key;
   const source = bindingOf(file, e)?.source;

@@ -1,4 +1,4 @@
-/** Quorum checks that decide who may begin to lead, and that nothing asks a leader again. */
+/** Finds quorum checks that guard becoming the leader but are never repeated while the node leads. */
 
 import { quorumComparisonsIn } from '../../../analysis/nodes/quorum';
 import { shrinkingSourceOf } from '../../../analysis/nodes/visible-nodes';
@@ -16,7 +16,7 @@ import { checksQuorum } from './guard-operations';
 import { fieldsSetBy, type Write, writesIn } from './state-writes';
 import { bodyAround, causesOf, lossMessageOf, reasonOf } from './takeovers';
 
-/** A quorum check where it decides on a claim. */
+/** A quorum check and the leadership claim that it guards. */
 export interface Gate {
   readonly check: Expr;
   readonly claim: Expr;
@@ -24,7 +24,7 @@ export interface Gate {
 
 const quorum = /^(?:quorum|quorate|majority)$/;
 
-/** The gates of a module, if they are all that its quorum checks are for. Any other use of a check may be a step-down. */
+/** Returns the module's quorum-guarded claims. Empty if a quorum check has any other use, since that may be a step-down. */
 export function gatesWithoutStepDown(file: FileFacts, module: ModuleDef): readonly Gate[] {
   const exprs = exprsIn(file, module);
   const checks = exprs.filter((e) => isCheck(file, e) && !isLogged(file, e));
@@ -38,7 +38,7 @@ export function gatesWithoutStepDown(file: FileFacts, module: ModuleDef): readon
   return gates.sort((a, b) => a.check.range.start - b.check.range.start);
 }
 
-/** A count of nodes against a number, or a call that is named for one. */
+/** Whether `e` compares a node count with a threshold, or calls a predicate such as `has_quorum?`. */
 function isCheck(file: FileFacts, e: Expr): boolean {
   if (e.kind === 'call') return e.name.endsWith('?') && hasWord(e.name, quorum);
   if (e.kind !== 'binary' || !checksQuorum(file, e)) return false;
@@ -50,9 +50,9 @@ const listsNodes = onceFor((code: Expr, file: FileFacts): boolean =>
   exprsRunBy(file, [code]).some((e) => e.kind === 'call' && e.module === 'Node'),
 );
 
-/** Where a lost node, a timer or another process of the node can make the leader stop, or clear its role. */
+/** Finds code in which a lost node, a timer or a local process makes the leader stop or clear its role. */
 export function resignationIn(file: FileFacts, module: ModuleDef, gates: readonly Gate[]): Expr | undefined {
-  // What a peer sends does not reach a leader that is cut off.
+  // Ignore handlers of peer messages, which never reach a partitioned leader.
   const isFromPeer = (message: Expr | undefined): boolean =>
     message?.kind === 'tuple' &&
     (mentionsRole(message.items[0] ?? message) ||
@@ -79,7 +79,7 @@ export function resignationIn(file: FileFacts, module: ModuleDef, gates: readonl
       (place.kind === 'store' ? role.test(value.value) : writesRole(file, module, write))
     )
       return false;
-    // Followers also forget a leader that is gone, and stand for election.
+    // Writing `nil` or `:candidate` need not be a step-down: followers do that too when they lose their leader.
     return runsOnLeader(file, value) || (!/^(?:nil|candidate)$/.test(value.value) && !isBesideGate(value));
   };
   return writes.find(clears)?.value ?? [...run].find((e) => stops(e) && runsOnLeader(file, e));
@@ -88,7 +88,7 @@ export function resignationIn(file: FileFacts, module: ModuleDef, gates: readonl
 export const stops = (e: Expr): boolean =>
   tagOf(e) === 'stop' || (e.kind === 'call' && /^(?:exit|stop|halt|restart|terminate_child)$/.test(e.name));
 
-/** Where the value of `e`, which depends on a check, decides. Undefined stands for a use that may end a leadership. */
+/** Follows `e`, which depends on `check`, to the claims that it guards. An undefined item is a use that may be a step-down. */
 function usesOf(file: FileFacts, module: ModuleDef, e: Expr, check: Expr, seen: Set<Expr>): readonly (Gate | undefined)[] {
   if (seen.has(e) || isLogged(file, e)) return [];
   seen.add(e);
@@ -110,7 +110,7 @@ function usesOf(file: FileFacts, module: ModuleDef, e: Expr, check: Expr, seen: 
   const run = branch && new Set(exprsRunBy(file, branch));
   const claim = run && claimsIn(file).find((each) => run.has(each));
   if (claim) return [endsLeadership(file, module, run, claim) && runsOnLeader(file, e) ? undefined : { check, claim }];
-  // A branch with effects is more than a part of the decision.
+  // A branch with side effects does more than compute the decision, so it may be a step-down.
   if (run && [...run].some((part) => part.kind === 'map' || part.kind === 'tuple' || (part.kind === 'call' && !isPure(file, part))))
     return [undefined];
   return /^(?:binary|unary|if|case|cond|clause)$/.test(parent.kind) ? from(parent) : [undefined];
@@ -122,7 +122,7 @@ const isPure = (file: FileFacts, e: Extract<Expr, { kind: 'call' }>): boolean =>
   doesAny(e, 'reads rows') ||
   (e.module === 'Kernel' && !/^(?:send|exit|raise)$/.test(e.name));
 
-/** The code among which `e` chooses, where it is a condition, a subject or a guard. */
+/** Returns the branches that `e` selects among, if it is a condition, a `case` subject or a clause guard. */
 function branchDecidedBy(file: FileFacts, parent: Expr, e: Expr): readonly Expr[] | undefined {
   if (parent.kind === 'if' || parent.kind === 'case') return children(parent)[0] === e ? children(parent).slice(1) : undefined;
   if (parent.kind === 'arrow') return children(parentOf(file, parent) ?? parent).filter(({ id }) => id > parent.id);
@@ -132,7 +132,7 @@ function branchDecidedBy(file: FileFacts, parent: Expr, e: Expr): readonly Expr[
   return clauses.flatMap((clause) => (clause.kind === 'clause' && clause.id >= parent.id ? clause.body : []));
 }
 
-/** Whether a leader gets to the branch again, and there loses what the claim gave it. */
+/** Whether a current leader can reach the branch again and lose its role there. */
 export function stepsDownIn(file: FileFacts, branch: Expr, claim: Expr): boolean {
   const module = moduleOf(file, branch);
   const run = new Set(
@@ -144,7 +144,7 @@ export function stepsDownIn(file: FileFacts, branch: Expr, claim: Expr): boolean
   return module !== undefined && runsOnLeader(file, branch) && endsLeadership(file, module, run, claim);
 }
 
-/** Whether the branches, besides the claim, stop the process, write another role, or call what may do so. */
+/** Whether the code in `run`, apart from the claim's branch, stops the process, writes another role, or calls something that may. */
 function endsLeadership(file: FileFacts, module: ModuleDef, run: ReadonlySet<Expr>, claim: Expr): boolean {
   const promotion = new Set(exprsRunBy(file, [bodyAround(file, claim).body]));
   const writes = writesIn(module, file);
@@ -162,19 +162,19 @@ function endsLeadership(file: FileFacts, module: ModuleDef, run: ReadonlySet<Exp
   );
 }
 
-/** Whether a leader may get here after it has started: not only in `init/1`, as a follower, or when another leader is gone. */
+/** Whether a current leader may run `e`. False if it runs only in `init/1`, on followers, or after the leader is lost. */
 export function runsOnLeader(file: FileFacts, e: Expr): boolean {
   const callers = (site: Expr) => causesOf(file, site);
   return someWay(e, { callers, stopAt: (site) => isEntryOfLeader(file, site), limits: { hops: 4 } }).answer !== 'no';
 }
 
-/** Undefined where that depends on what calls the function. */
+/** Whether a current leader may enter the function and reach `e`. Undefined if that depends on the callers. */
 function isEntryOfLeader(file: FileFacts, e: Expr): boolean | undefined {
   const own = functionClauseOf(file, e);
   if (!own || own.def.name === 'init') return false;
   const { patterns, guard } = own.clause;
   const found = reasonOf(file, e);
-  // A condition runs whatever its value.
+  // If `e` is part of the leader-loss condition itself, it runs whatever the outcome.
   const reason = found && contains(found.range, e.range) ? lossMessageOf(file, own) : found;
   const state = patterns.slice(1).flatMap((pattern) => [...descendants(pattern)]);
   const isForAll = reason === patterns[0] && !guard && state.every(({ kind }) => kind === 'variable') && tagOf(reason) !== 'DOWN';

@@ -49,19 +49,19 @@ export interface Takeover {
   readonly claim: Expr;
   /** The claim, or the call that leads to it, in the function that holds the reason. */
   readonly site: Expr;
-  /** The condition, pattern or message that says that the leader is gone. */
+  /** The condition, pattern or message that indicates that the leader is gone. */
   readonly reason: Expr;
 }
 
 /** How many callers are followed from a claim to its reason. */
 const hopLimit = 3;
 
-/** One takeover for each reason. */
+/** Returns one takeover per distinct `reason`. */
 export function takeoversIn(file: FileFacts): readonly Takeover[] {
   return [...groupBy(waysToClaims(file), ({ reason }) => reason).values()].flatMap((ways) => ways.slice(0, 1));
 }
 
-/** The takeovers with each claim that they lead to. `path` goes from the site down to the claim. */
+/** Returns a takeover for each call path to each claim. `path` goes from the site down to the claim. */
 export const waysToClaims = onceFor((file: FileFacts): readonly (Takeover & { readonly path: readonly Expr[] })[] =>
   claimsIn(file).flatMap((claim) => {
     const stopAt = (site: Expr) => (staysLeader(file, site) ? false : reasonOf(file, site) ? true : undefined);
@@ -74,7 +74,7 @@ export const waysToClaims = onceFor((file: FileFacts): readonly (Takeover & { re
   }),
 );
 
-/** Code that runs only while this node leads takes nothing over. */
+/** Whether the code runs only while this node already leads, and so is not a takeover. */
 function staysLeader(file: FileFacts, site: Expr): boolean {
   const own = functionClauseOf(file, site);
   const premises = [...(own?.clause.patterns.slice(1).slice(-1) ?? []), ...premisesOf(file, site)];
@@ -98,10 +98,10 @@ const keepsLeading = onceFor(({ def, clause }: FunctionClause, file: FileFacts):
   }),
 );
 
-/** Each claim walks them all, so their number bounds the work. */
+/** Caps the callers and senders per clause, because each claim visits all of them. */
 const maxCauses = 100;
 
-/** What runs the function around `e`: its calls, or the messages for it that the module sends to itself. */
+/** Returns the code that triggers the clause around `e`: local calls to it, or places where the module sends its message. */
 export function causesOf(file: FileFacts, e: Expr): readonly Expr[] {
   const clause = functionClauseOf(file, e);
   return clause ? causesOfClause(clause, file).slice(0, maxCauses) : [];
@@ -125,7 +125,7 @@ const causesOfClause = onceFor((clause: FunctionClause, file: FileFacts): readon
   });
 });
 
-/** Why the code runs, where the reason is that the leader seems to be gone, or that no better node is visible. */
+/** Returns the condition or pattern that makes `site` run when the leader seems to be gone or no higher-ranked node is visible. */
 export function reasonOf(file: FileFacts, site: Expr): Expr | undefined {
   const reason = firstFound(branchesAround(file, site), ({ branch, within }) => reasonOfBranch(file, branch, within));
   const clause = functionClauseOf(file, site);
@@ -165,7 +165,7 @@ export function lossMessageOf(file: FileFacts, clause: FunctionClause): Expr | u
   return arity >= 3 && atomOrTagOf(first) === 'info' && second && saysLost(second) ? second : undefined;
 }
 
-/** `{:nodedown, node}`, `{:DOWN, …}`, `:timeout`, `:heartbeat_missed`, `:leader_down`, `:pang`. */
+/** Matches a loss message such as `{:nodedown, node}`, `{:DOWN, …}`, `:timeout`, `:heartbeat_missed`, `:leader_down` or `:pang`. */
 function saysLost(message: Expr): boolean {
   if (message.kind === 'match') return saysLost(message.pattern) || saysLost(message.value);
   const tag = atomOrTagOf(message) ?? '';
@@ -182,7 +182,10 @@ export function timersFor(file: FileFacts, clause: FunctionClause, message: Expr
     : callsTo(file, timers, clause.def.module).filter(({ args }) => args.some((arg) => atomOrTagOf(arg) === tag));
 }
 
-/** A timer that heartbeats cancel, whatever its message is called. */
+/**
+ * Whether the message looks like a heartbeat timeout, whatever its name: a timer sends it, and the module cancels timers and mentions
+ * heartbeats.
+ */
 function isWatchdog(file: FileFacts, clause: FunctionClause, message: Expr): boolean {
   const { module } = clause.def;
   if (timersFor(file, clause, message).length === 0) return false;
@@ -193,12 +196,12 @@ function isWatchdog(file: FileFacts, clause: FunctionClause, message: Expr): boo
 const gone = /^(?:dead|down|lost|unreachable|timeout|timed|no|gone|missing|missed|expired|stale|silent|failed|unresponsive|overdue)$/;
 const present = /^(?:alive|reachable|connected|up|healthy|responsive|responding|responds|available|present|fresh|recent(?:ly)?)$/;
 const heartbeat = /^(?:heartbeats?|beats?|hb|pings?|pongs?|keepalive)$/;
-/** What is compared with a limit to detect silence. */
+/** Matches words in the names of values that measure silence, such as `last_seen` or `missed`. */
 const silence = /^(?:seen|heard|contact|missed|misses|failures|silence|silent)$/;
-/** What OTP returns for a process or a node that is not there. */
+/** Matches atoms that signal a missing process or an unreachable node. */
 const absence = /^(?:nil|undefined|pang|error|noproc|timeout|nodedown|badrpc|down|dead|unreachable|exit)$/;
 
-/** Whether a condition that holds (or does not) means that the leader is gone, or that no better node is visible. */
+/** Whether the condition evaluating to `holds` means that the leader is gone, or that no higher-ranked node is visible. */
 function saysGone(file: FileFacts, e: Expr, holds: boolean, hops = hopLimit): boolean {
   if (e.kind === 'unary' && (e.operator === 'not' || e.operator === '!')) return saysGone(file, e.operand, !holds, hops);
   if (e.kind === 'binary') {
@@ -219,7 +222,7 @@ function saysGone(file: FileFacts, e: Expr, holds: boolean, hops = hopLimit): bo
   if (words.some((word) => role.test(word) || heartbeat.test(word))) {
     if (words.some((word) => gone.test(word))) return holds;
     if (words.some((word) => present.test(word))) return !holds;
-    // `if leader, do: …, else: become_leader()`
+    // A falsy leader value means that there is none: `if leader, do: …, else: become_leader()`.
     const isValue = e.kind === 'variable' || e.kind === 'field' || e.kind === 'access';
     if (isValue && mentionsRole(e) && !/^is_|\?$/.test('name' in e ? e.name : '')) return !holds;
   }
@@ -229,12 +232,12 @@ function saysGone(file: FileFacts, e: Expr, holds: boolean, hops = hopLimit): bo
 
 const isPeer = (file: FileFacts, node: Expr, list: Expr): boolean => mentionsRole(node) || mayComeFrom(file, list, 'nodes');
 
-/** The age of the last heartbeat, or the number of missed ones. */
+/** Whether the comparison tests the age of the last heartbeat, or the number of missed ones. */
 function measuresSilence(file: FileFacts, comparison: Expr): boolean {
   const names = ingredientsOf(file, comparison).flatMap((e) =>
     /^(?:variable|field|attribute)$/.test(e.kind) && 'name' in e ? e.name : [],
   );
-  // `%{missed: n}` names what `n` counts.
+  // Include pattern keys: in `%{missed: n}`, only the key has a meaningful name.
   const keys = [...descendants(comparison)].flatMap((e) => {
     const last = pathOf(file, e).at(-1);
     return last?.step === 'key' ? last.key : [];
@@ -251,7 +254,7 @@ function comparesGone(file: FileFacts, left: Expr, right: Expr, areEqual: boolea
     if (other.kind === 'integer' && other.value === 0)
       return value.kind === 'call' && value.args[0] !== undefined && areBetterNodes(file, value.args[0]);
   }
-  // The node that went down was the leader.
+  // Match a test that the lost node was the leader, such as `node == state.leader` in a `:nodedown` clause.
   const clause = functionClauseOf(file, left);
   const asksForOwnRole = [left, right].some((side) => side.kind === 'atom' || isThisNode(file, side));
   return (
@@ -277,23 +280,23 @@ function answersGone(file: FileFacts, subject: Expr, pattern: Expr, earlier: rea
   return absence.test(tag) && (tag === 'pang' || tag === 'badrpc' || isProbe(file, subject));
 }
 
-/** Code that asks the leader, or another node. */
+/** Whether `e` seems to query the leader or another node. */
 const isProbe = (file: FileFacts, e: Expr): boolean =>
   mentionsRole(e) || callsBelow(definitionOf(file, e)).some((part) => doesAny(part, 'runs on other nodes'));
 
-/** The visible nodes, or those of a list that come before or after this one: of a bully, the nodes that may object. */
+/** Whether `e` lists the nodes that could lead instead: the visible nodes, or those ranked against this one, as in the bully algorithm. */
 function areBetterNodes(file: FileFacts, e: Expr): boolean {
   return mayComeFrom(file, e, 'nodes') || ranksAgainstSelf(file, e);
 }
 
-/** The same as `comparesWithSelf`, also for a value that is computed from such a comparison: the higher nodes that answer a ping. */
+/** Like `comparesWithSelf`, but also true for a value derived from such a comparison, such as the higher nodes that answer a ping. */
 const ranksAgainstSelf = (file: FileFacts, e: Expr): boolean =>
   comparesWithSelf(file, definitionOf(file, e, 1)) || ingredientsOf(file, e).some((part) => isOrderedWithSelf(file, part));
 
 export const isOrderedWithSelf = (file: FileFacts, e: Expr): boolean =>
   e.kind === 'binary' && /^[<>]=?$/.test(e.operator) && (isThisNode(file, e.left) || isThisNode(file, e.right));
 
-/** Whether names are compared by order with that of this node: `Enum.filter(nodes, &(&1 > node()))`. */
+/** Whether `e` contains an order comparison with this node's name: `Enum.filter(nodes, &(&1 > node()))`. */
 export function comparesWithSelf(file: FileFacts, e: Expr): boolean {
   return [...descendants(e)].some((part) => isOrderedWithSelf(file, part));
 }

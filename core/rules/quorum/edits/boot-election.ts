@@ -1,4 +1,4 @@
-/** A node starts without its peers, so a quorum check refuses the election at boot. Something has to hold that election again. */
+/** Adds a retry to an election that runs at boot. A node starts without its peers, so a quorum check refuses that first election. */
 
 import { someWay } from '../../../analysis/solver/ways';
 import { calledFunction } from '../../../analysis/values/data-flow';
@@ -12,18 +12,18 @@ import { isPeriodic, timerMessageOf } from './check-timer';
 import { endOf } from './promotion';
 
 export interface Retry {
-  /** For the branch in which the takeover is refused; undefined where the module tries again by itself. */
+  /** The statement that schedules the retry when the takeover is refused. Undefined if none is needed. */
   readonly statement?: string;
   readonly edits: readonly TextEdit[];
 }
 
-/** Undefined where an election at boot cannot be held again. */
+/** Returns the code that retries a boot-time election. Undefined if a retry is needed but cannot be generated. */
 export function retryOf(file: FileFacts, site: Expr): Retry | undefined {
   const wayTo = (isSought: (e: Expr) => boolean) =>
     someWay(site, { callers: (e) => causesOf(file, e), stopAt: (e) => isSought(e) || undefined });
   const { answer, path } = wayTo((e) => functionClauseOf(file, e)?.def.name === 'init');
   const isRepeated = (e: Expr): boolean => isPeriodic(file, e) || atomOrTagOf(functionClauseOf(file, e)?.clause.patterns[0]) === 'nodeup';
-  // `fallbackOf` restarts the timer of the takeover's own clause.
+  // If a timer triggers the takeover's clause, `fallbackOf` already restarts it.
   if (answer !== 'yes' || timerMessageOf(file, site) !== undefined || wayTo(isRepeated).answer === 'yes') return { edits: [] };
   const later = (message: string): string => `Process.send_after(self(), :${message}, 1_000)`;
   const message = firstFound(path, (e) => {
@@ -39,7 +39,7 @@ export function retryOf(file: FileFacts, site: Expr): Retry | undefined {
   return { statement: later('retry_election'), edits: addCallbackClause(file, module, 'handle_info', 'retry_election', clause) };
 }
 
-/** The result of a callback that starts the election as `init/1` does with `start`. */
+/** Returns a `handle_info/2` result that starts the election in the same way as `start` does in `init/1`. */
 function resumptionOf(file: FileFacts, start: Expr): string | undefined {
   if (tagOf(start) === 'continue' && tupleItems(start, 2).length > 0) return `{:noreply, state, ${codeOf(file, start.range)}}`;
   const takesState = start.kind === 'call' && calledFunction(file, start)?.arity === 1 && endOf(file, start) === 'state';

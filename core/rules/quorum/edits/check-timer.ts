@@ -1,4 +1,4 @@
-/** The timer on which a `GenServer` checks who leads, and the server's other timers, which outlive a role. */
+/** Edits that add a periodic leadership check to a `GenServer`, and handle its other timers that still fire after a role change. */
 
 import { bodiesOf, exprsRunBy } from '../../../analysis/values/data-flow';
 import { timers } from '../../../analysis/values/known-functions';
@@ -28,7 +28,7 @@ export const checkMessageOf = (file: FileFacts, module: ModuleDef): string =>
 
 export const checkAgain = (message: string): string => `Process.send_after(self(), ${message}, 500)`;
 
-/** Makes a `GenServer` run `check` when it starts, on a message of its own. */
+/** Adds a `handle_info/2` clause that runs `check` on `message`, and sends that message from `init/1`. */
 export function checkEdits(file: FileFacts, module: ModuleDef, message: string, check: string): readonly TextEdit[] | undefined {
   const init = module.behaviours.includes('GenServer') ? findFunction(module, 'init', 1) : undefined;
   if (!init) return undefined;
@@ -42,18 +42,18 @@ export function checkEdits(file: FileFacts, module: ModuleDef, message: string, 
   return [...starts, ...addCallbackClause(file, module, 'handle_info', message.slice(1), clause)];
 }
 
-/** The clauses that may get an atom. */
+/** Returns the `handle_info/2` clauses that may match the atom `message`. */
 export const handlersOf = (module: ModuleDef, message: string): readonly FunctionClause[] =>
   findFunction(module, 'handle_info', 2)?.clauses.filter(({ clause }) => mayMatch(clause.patterns[0], message)) ?? [];
 
-/** The timeout after which the server gets `:timeout`. */
+/** Returns the timeout in `{:ok | :noreply, state, timeout}`, if the module handles `:timeout`. */
 export function serverTimeoutOf(file: FileFacts, module: ModuleDef): Expr | undefined {
   return exprsIn(file, module)
     .flatMap((e) => (/^(?:ok|noreply)$/.test(tagOf(e) ?? '') ? (tupleItems(e, 3)[2] ?? []) : []))
     .find((e) => e.kind !== 'tuple' && e.kind !== 'atom' && handlersOf(module, 'timeout').length > 0);
 }
 
-/** The calls with which the module sends an atom, at once or later. */
+/** Returns the module's calls that send an atom message, immediately or through a timer. */
 export function atomsSentIn(file: FileFacts, module: ModuleDef): readonly { readonly call: Call; readonly message: string }[] {
   return callsTo(file, [...timers, ':timer.send_interval', 'Kernel.send'], module).flatMap((call) => {
     const message = call.args.find((arg) => arg.kind === 'atom')?.value;
@@ -70,7 +70,10 @@ export function timerMessageOf(file: FileFacts, e: Expr): string | undefined {
   return sends.find(({ call, message }) => call.name !== 'send' && isAtom(clause?.patterns[0], message))?.message;
 }
 
-/** Whether the `handle_info/2` around `e` runs at an interval, or starts its timer again: in each branch, or in that of `site`. */
+/**
+ * Whether the `handle_info/2` clause around `e` repeats: through `send_interval`, or by restarting its timer unconditionally or in the
+ * branch of `site`.
+ */
 export function isPeriodic(file: FileFacts, e: Expr, site?: Expr): boolean {
   const [own, message] = [functionClauseOf(file, e), timerMessageOf(file, e)];
   if (!own || message === undefined) return false;
@@ -85,7 +88,7 @@ export function isPeriodic(file: FileFacts, e: Expr, site?: Expr): boolean {
   );
 }
 
-/** Clauses for timers that still run when the role changes: they must neither crash the server nor keep a former leader at work. */
+/** Adds clauses for timers that fire after a role change, so that they neither crash the server nor keep a former leader working. */
 export function leftoverTimerEdits(
   file: FileFacts,
   module: ModuleDef,
@@ -100,7 +103,7 @@ export function leftoverTimerEdits(
   const ignored = `do: {:noreply, state${timeout ? `, ${codeOf(file, timeout.range)}` : ''}}`;
   const isSelective = ({ clause: { guard, patterns } }: FunctionClause): boolean =>
     guard !== undefined || patterns.slice(1).some((pattern) => [...descendants(pattern)].some((e) => e.kind === 'atom' && !isKey(file, e)));
-  // `{:leader, node()}` is a message.
+  // The role's value counts only in a comparison or a clause. In `{:leader, node()}` it is just a message tag.
   const asksForRole = (e: Expr): boolean =>
     e === value ||
     (place.kind === 'field'
@@ -113,7 +116,7 @@ export function leftoverTimerEdits(
     const calls = sends.flatMap((send) => (send.message === message ? send.call : []));
     const isOfLeader = calls.some((call) => promotion.has(call)) && !calls.some((call) => atBoot.includes(call));
     const run = exprsRunBy(file, [handler.clause.body]);
-    // Another clause would not restart the server's timeout.
+    // With a `GenServer` timeout, a role check in the existing clause is not enough: that clause would not restart the timeout.
     if (isOfLeader && (timeout ? !run.includes(value) : !isSelective(handler) && !run.some(asksForRole))) {
       if (place.kind === 'store') return [undefined];
       return addCallbackClause(

@@ -1,4 +1,4 @@
-/** The configured size of the cluster as code for a suggestion, and the function that compares the visible nodes with it. */
+/** Generates code for suggestions: the configured cluster size, and a function that compares the reachable nodes with it. */
 
 import { shrinkingSourceOf } from '../../../analysis/nodes/visible-nodes';
 import { bindingAt } from '../../../analysis/values/bindings';
@@ -32,21 +32,21 @@ import { electsAmongSome } from '../analysis/electorate';
 
 export interface ClusterSize {
   readonly code: string;
-  /** It reads a variable, so a helper has to get it as an argument. */
+  /** Whether `code` reads a local variable, so that a helper must receive it as an argument. */
   readonly isLocal: boolean;
-  /** What the user has to do: set the variable, or confirm a guess. */
+  /** An instruction for the user: set the environment variable, or confirm a guess. */
   readonly request?: string;
-  /** It raises without `CLUSTER_SIZE`, so a node without distribution must not run it. */
+  /** Whether `code` raises without an environment variable such as `CLUSTER_SIZE`. A non-distributed node must then not run it. */
   readonly needsVariable?: boolean;
 }
 
-/** A title, with the sentences that apply as its caveat. */
+/** Builds a label whose caveat joins the non-empty `requests`. */
 export function titleWith(title: string, ...requests: readonly (string | false | undefined)[]): Label {
   const caveat = requests.filter(Boolean).join(' ');
   return caveat ? { title, caveat } : { title };
 }
 
-/** A template that reads the size. None where two of the edits overlap. */
+/** Builds a template suggestion with the size's `request` in its caveat. Returns none if two edits overlap. */
 export function suggestWith(
   size: ClusterSize | undefined,
   { title, caveat }: Label,
@@ -63,7 +63,7 @@ interface Candidate {
   readonly needsVariable?: boolean;
 }
 
-/** Any name but `cluster_size` may mean something else: `:members` of a team, `replica_count` of one key. */
+/** Treats any name but `cluster_size` as a guess for the user to confirm: `:members` may be a team's, and `replica_count` a key's. */
 function sizeFrom({ name, code, needsVariable = false }: Candidate, isLocal: boolean): ClusterSize {
   const isGuess = name !== 'cluster_size';
   const requests = [
@@ -73,14 +73,17 @@ function sizeFrom({ name, code, needsVariable = false }: Candidate, isLocal: boo
   return { code: isGuess ? tabStop(code) : code, isLocal, needsVariable, request: requests.filter(Boolean).join(' ') };
 }
 
-/** The module reads the variable itself, which works in every environment and without `config/runtime.exs`. The lab sets it. */
+/** Reads the environment variable directly, which works in every Mix environment and without `config/runtime.exs`. The lab sets it. */
 const fromVariable = 'String.to_integer(System.fetch_env!("CLUSTER_SIZE"))';
 
 const sizeName =
   /^(?:(?:cluster|configured)_size|(?:total|expected)_nodes|(?:expected_)?(?:node|member|replica|voter)_count|num_(?:nodes|replicas))$/;
 const listName = /^(?:(?:cluster|all|expected|configured)_)?(?:nodes|members|voters)$/;
 
-/** The size that the function, the module or the project already has; otherwise `CLUSTER_SIZE`, where the size can be fixed. Never a guessed number. */
+/**
+ * Returns a cluster size that the function, module or project already has. Falls back to `CLUSTER_SIZE` if the cluster can have a fixed
+ * size, and never guesses a number.
+ */
 export function clusterSizeAt(file: FileFacts, near: Expr, project: ProjectFacts | undefined): ClusterSize | undefined {
   const local = sizeInScope(file, near);
   if (local) return sizeFrom(local, true);
@@ -98,7 +101,7 @@ export function clusterSizeAt(file: FileFacts, near: Expr, project: ProjectFacts
 const isOneNode = (file: FileFacts, e: Expr | undefined): boolean =>
   e !== undefined && /^(?:[01]|"[01]?"|\[(?:node\(\)|Node\.self\(\))?\])$/.test(textOf(file, e.range));
 
-/** `get_env(:shop, :nodes, [])`, `opts[:size] || 1`: where the setting is missing, each node would be its own majority. */
+/** Matches a default such as `get_env(:shop, :nodes, [])` or `opts[:size] || 1`, with which each node would be its own majority. */
 const defaultsToOneNode = (file: FileFacts, e: Expr): boolean =>
   exprsRunBy(file, ingredientsOf(file, e)).some((part) =>
     part.kind === 'call'
@@ -111,7 +114,10 @@ const settingsOfOneNodeIn = (file: FileFacts): readonly string[] =>
     keys.length === 1 && (isOneNode(file, value) || defaultsToOneNode(file, value)) ? keys : [],
   );
 
-/** The size for the quorum of an election. None where not all nodes are candidates, or where there are two: one of them could never take over. */
+/**
+ * Returns the cluster size for an election's quorum. Undefined if only some nodes are candidates, or with two nodes, where the survivor
+ * could never take over.
+ */
 export function electorateSizeAt(file: FileFacts, near: Expr, project: ProjectFacts | undefined): ClusterSize | undefined {
   const module = moduleOf(file, near);
   const largest = project?.clusterSize?.size ?? Math.max(...(project?.replicas ?? []).map(({ count }) => count));
@@ -123,14 +129,14 @@ const isFixed = (file: FileFacts, e: Expr): boolean =>
   !defaultsToOneNode(file, e) &&
   !ingredientsOf(file, e).some((part) => part.kind === 'call' && libraryFunctionOf(part)?.visible);
 
-/** A parameter, or a field of one that the function reads anyway. */
+/** Finds the cluster size among the function's parameters, or in a field of a callback's state. */
 function sizeInScope(file: FileFacts, near: Expr): Candidate | undefined {
   const clause = functionClauseOf(file, near);
   if (!clause || [...ancestorsOf(file, near)].includes(clause.clause.guard as Expr)) return undefined;
   const parameters = clause.clause.patterns.flatMap((pattern) => [...descendants(pattern)]);
   const names = parameters.flatMap((e) => (e.kind === 'variable' && bindingAt(file, e) ? e.name : []));
   const inModule = exprsIn(file, clause.def.module);
-  // A module that counts visible nodes under such a name may pass that count.
+  // Reject a name that may hold the number of visible nodes rather than the configured size.
   const isTainted = (name: string): boolean =>
     callsTo(file, [fullNameOf(clause.def)]).some(({ args }) => !args.every((arg) => isFixed(file, arg))) ||
     inModule.some((e) => e.kind === 'pair' && isAtom(e.key, name) && !isFixed(file, e.value));
@@ -190,18 +196,25 @@ function sizeAmong(values: readonly Candidate[]): Candidate | undefined {
   );
 }
 
-/** A function that says whether a majority of the configured nodes is there. */
+/** A generated Elixir function that tests whether a majority of the configured nodes is reachable. */
 export interface QuorumCheck {
-  /** `nodes` defaults to those that reply. `size` replaces the cluster size where that is a variable with another name. */
+  /**
+   * Returns code that calls the function. `nodes` defaults to `reachable`. Pass `size` if the cluster size is in a differently named
+   * variable.
+   */
   call(nodes?: string, size?: string): string;
   /** Code for the nodes that reply now. */
   readonly reachable: string;
   readonly definition: string;
-  /** The module has this function from an earlier edit. */
+  /** Whether an earlier edit already added the function to the module. */
   readonly isDefined: boolean;
 }
 
-/** With `takesNodes` the check counts its argument. With `hasReplies` the caller asks the nodes itself, and `reachable` is not defined. */
+/**
+ * - `takesNodes`: the generated function counts the nodes passed to it.
+ * - `hasReplies`: the caller probes the nodes itself, so the `reachable` helper is not generated.
+ * - `mayExist`: reuse a `quorum?/0` that an earlier edit added.
+ */
 type QuorumOptions = Readonly<Partial<Record<'takesNodes' | 'hasReplies' | 'mayExist', boolean>>>;
 
 export const waitsForReplies = 'While a node is silent, each check waits half a second.';
@@ -214,7 +227,7 @@ export function quorumCheck(file: FileFacts, near: Expr, { code, isLocal }: Clus
   const name = isDefined || freshName(file, near, 'quorum?') === 'quorum?' ? 'quorum?' : freshName(file, near, 'majority?');
   const list = (nodes: string, size: string): string => [...(takesNodes ? [nodes] : []), ...(isLocal ? [size] : [])].join(', ');
   const head = takesNodes || isLocal ? `${name}(${list('nodes', 'cluster_size')})` : name;
-  // A function reads a setting only when it is called, so `mix test` on one node needs none.
+  // Read the setting lazily in a function, so that `mix test` on a single node does not need it.
   const reader = !isLocal && /(?:Application|System)\./.test(code) ? freshName(file, near, 'cluster_size') : undefined;
   const total = reader ? `${reader}()` : isLocal ? 'cluster_size' : code;
   const probeName = freshName(file, near, 'reachable_nodes');

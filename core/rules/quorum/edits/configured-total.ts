@@ -19,7 +19,7 @@ import { clusterSizeAt, privateFunction, suggestWith } from './cluster-size';
 export function configuredTotalSuggestions(file: FileFacts, total: Expr, project: ProjectFacts | undefined): readonly Suggestion[] {
   const counts = countsBehind(file, total, 4);
   const sizes = counts.flatMap((count) => clusterSizeAt(file, count, project) ?? []);
-  // A guard cannot read the configuration.
+  // An Elixir `when` guard cannot read the configuration.
   if (counts.length === 0 || sizes.length < counts.length || counts.some((count) => isInGuard(file, count))) return [];
   const open = sizes.find(({ needsVariable }) => needsVariable);
   const name = freshName(file, total, 'configured_size');
@@ -36,14 +36,14 @@ export function configuredTotalSuggestions(file: FileFacts, total: Expr, project
   );
 }
 
-/** Parentheses that only group the count are not needed around the size. */
+/** Returns the range of `e` including any grouping parentheses, which the replacement does not need. */
 function withParentheses(file: FileFacts, e: Expr): Range {
   const { start, end } = e.range;
   const isGrouped = /[^\w?!.&]\($/.test(file.text.slice(start - 2, start)) && file.text[end] === ')';
   return isGrouped ? { start: start - 1, end: end + 1 } : e.range;
 }
 
-/** Where the number is counted, through the names that only quorums use. */
+/** Traces the number back to where the nodes are counted, through variables and functions that only the quorum uses. */
 function countsBehind(file: FileFacts, number: Expr, hops: number): readonly Expr[] {
   const e = withThisNode(file, number);
   const def = e.kind === 'call' ? calledFunction(file, e) : undefined;
@@ -62,7 +62,7 @@ function isOnlyHalved(file: FileFacts, e: Expr): boolean {
   return binding !== undefined && usesOf(file, binding).every((use) => halfBased(file, parentOf(file, use) ?? use) !== undefined);
 }
 
-/** `others + 1` for `others`. */
+/** Widens `others` to an enclosing `others + 1`, where the 1 counts this node. */
 function withThisNode(file: FileFacts, e: Expr): Expr {
   const parent = parentOf(file, e);
   const sum = parent && operationOf(parent);

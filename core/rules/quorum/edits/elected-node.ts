@@ -1,4 +1,4 @@
-/** The functions that name the one node that may lead, the same on all nodes of a majority. */
+/** Generates Elixir functions that elect one leader, on which a majority of the nodes agrees. */
 
 import { mayComeFrom } from '../../../analysis/values/origins';
 import { exprsIn, type FileFacts, type ModuleDef, parentOf } from '../../../elixir/facts';
@@ -10,21 +10,27 @@ import { isOrderedWithSelf } from '../analysis/takeovers';
 import { serverTimeoutOf } from './check-timer';
 import { type ClusterSize, quorumCheck } from './cluster-size';
 
-/** Its code reads no variable but `state`. */
+/** Generated election code. The only variable that it reads is `state`. */
 export interface Election {
   /** Code for the node that may take over, or `nil`. */
   readonly leader: string;
   /** The statement of the periodic check that asks the other nodes, and binds `leader`. */
   readonly round: string;
-  /** The function with which a node tells the others whether it leads. Only a node that has called it has a vote. */
+  /** The name of the function that publishes whether this node leads. A node has a vote only after calling it. */
   readonly publish: string;
   readonly definitions: string;
 }
 
-/** At worst a leader is cut off at the start of a round that it still wins: 1 s for that round, 0.5 s of pause, 1 s for the next. */
+/**
+ * The 2.5 s is the worst case: a leader is cut off at the start of a round that it still wins (1 s), pauses (0.5 s), and loses the next
+ * round (1 s).
+ */
 const handover = '# A cut-off leader steps down within 2.5 seconds, so its successor waits for three.';
 
-/** With `hasTimeout`, the module has its own timeout for a silent leader. Otherwise the distribution has to drop that node first. */
+/**
+ * Generates the election code. Pass `hasTimeout` if the module has its own timeout for a silent leader. Otherwise the election waits until
+ * distribution drops that node.
+ */
 export function electionIn(file: FileFacts, module: ModuleDef, near: Expr, size: ClusterSize, hasTimeout: boolean): Election | undefined {
   if (size.isLocal && !size.code.includes('state.')) return undefined;
   const quorum = quorumCheck(file, near, size, { takesNodes: true, hasReplies: true });
@@ -32,7 +38,7 @@ export function electionIn(file: FileFacts, module: ModuleDef, near: Expr, size:
   const [elected, publish, hold, count] = [fresh('elected_node'), fresh('publish_claim'), fresh('hold_election'), fresh('count_votes')];
   const [parameters, argument] = size.isLocal ? ['(cluster_size)', size.code] : ['', ''];
   const votes = `${count}${parameters || '()'}`;
-  // The order of the claims follows that of the names.
+  // Number the claims so that the same `min` or `max` picks both the best claim and the preferred node name.
   const [pick, first, leads, never, afterwards] = prefersHigherNames(file, module)
     ? ['Enum.max', 'highest', '2', '0', 'min']
     : ['Enum.min', 'lowest', '0', '2', 'max'];
@@ -66,7 +72,8 @@ export function electionIn(file: FileFacts, module: ModuleDef, near: Expr, size:
     end
 
     ${quorum.definition}`;
-  // A timer would restart the server's timeout, so such a follower has no periodic check and waits in the takeover.
+  // Timer messages would keep resetting the `GenServer` timeout, so such a follower gets no periodic check and sleeps during the takeover
+  // instead.
   if (serverTimeoutOf(file, module)) {
     const definitions = elixir`
       ${handover}
@@ -103,14 +110,14 @@ export function electionIn(file: FileFacts, module: ModuleDef, near: Expr, size:
   return { leader: `${elected}()`, round: `leader = ${hold}(${argument})`, publish, definitions };
 }
 
-/** The module's own order: the highest name wins a bully election. */
+/** Whether the module's existing election prefers the highest node name, as the bully algorithm does. */
 function prefersHigherNames(file: FileFacts, module: ModuleDef): boolean {
   return exprsIn(file, module).some((e) => {
     if (e.kind === 'call')
       return /^(?:Enum\.max|List\.last|:lists\.max)$/.test(calledName(e)) && e.args.some((arg) => mayComeFrom(file, arg, 'nodes'));
     const test = onlyClauseOf(e)?.body;
     if (test?.kind !== 'binary' || !isOrderedWithSelf(file, test)) return false;
-    // The test finds the nodes that beat this one; in `Enum.all?`, those that it beats.
+    // The predicate normally selects the nodes that outrank this one, but in `Enum.all?` those that this one outranks.
     const findsHigher = test.operator.startsWith('>') === isThisNode(file, test.right);
     return findsHigher !== (calledName(parentOf(file, e) ?? e) === 'Enum.all?');
   });

@@ -1,4 +1,4 @@
-/** Turns the number that is half of a total into its majority. */
+/** Edits that change a quorum from half of a total to a majority. */
 
 import {
   boundIsUsedOnce,
@@ -27,7 +27,10 @@ const title = 'Require a majority: more than half';
 
 type Project = ProjectFacts | undefined;
 
-/** None unless every other use of the half is a comparison of the same kind. As an index from zero, for one, it is already right. */
+/**
+ * Suggests a majority only if every other use of the half is the same kind of comparison. As a zero-based index, for example, half is
+ * already correct.
+ */
 export function majoritySuggestions(file: FileFacts, half: HalfBased | QuorumComparison, project: Project): readonly Suggestion[] {
   const { bound, total } = half;
   if (!contains(bound.range, total.range)) return [];
@@ -42,19 +45,21 @@ export function majoritySuggestions(file: FileFacts, half: HalfBased | QuorumCom
     if (bound.kind === 'call' && bound.piped) return suggestFix(title, replace(bound.range, text + pipedIncrement(text)));
     return rewritten(file, bound, `${bound.kind === 'call' ? code : `(${code})`} + 1`);
   }
-  // In `div(length(peers) + 1, 2)` the one is this node, not a way to round up.
+  // In `div(length(peers) + 1, 2)`, the `+ 1` counts this node and is not there to round up.
   const addsThisNode = half.needs.length > 1 && [...wordsOf(total)].some((word) => /^(?:peers?|others?|followers?)$/.test(word));
   const size = `${codeOf(file, total.range)}${addsThisNode || countsNodesWithoutSelf(file, total) ? ' + 1' : ''}`;
   return rewritten(file, bound, `div(${size}, 2)${isExceeded ? '' : ' + 1'}`);
 }
 
-/** The count has to exceed the number, rather than reach it. */
+/** Whether the count has to exceed the threshold, rather than reach it. */
 const mustExceed = ({ operator, refuses }: QuorumComparison): boolean => /^[<>]$/.test(operator) !== refuses;
 
-/** An edit after which exactly a majority is enough: of the quorum's definition where it has a name, else the smallest one. */
+/**
+ * Returns a fix that requires exactly a majority. It changes the quorum's definition if possible, and otherwise the comparison operator.
+ */
 export function majorityFix(file: FileFacts, comparison: QuorumComparison, project: Project): Fix | undefined {
   const { operatorRange, bound } = comparison;
-  // Code that asks only half of the nodes would never get one answer more.
+  // The number may also limit how many nodes are asked, and then one more reply would never arrive.
   if (usesOfNumber(file, bound, project, comparison.expr).some((use) => use === 'other' || use === 'index')) return undefined;
   if (isWhole(bound) && isMajorityAfter(file, comparison, { add: 1 }) && boundIsUsedOnce(file, comparison)) {
     return { title: 'Require one more than half', edits: [insertAt(bound.range.end, ' + 1')] };
@@ -85,7 +90,7 @@ function definitionFix(file: FileFacts, comparison: QuorumComparison, project: P
   return suggestion && { title: 'Define the quorum as more than half', edits: suggestion.edits };
 }
 
-/** A value that is called half has to stay half. */
+/** Maps a value to its named definition. Skips names that contain "half", whose value must stay a half. */
 const namedByValue = onceFor(
   (file: FileFacts) => new Map(namedValuesIn(file, (name) => !wordsIn(name).includes('half')).map((named) => [named.value, named])),
 );
@@ -97,5 +102,5 @@ function rewritten(file: FileFacts, { range }: Expr, code: string): readonly Sug
   return suggestFix(title, replaceCode(file, range, isCaptured ? `(${code})` : code));
 }
 
-/** One more step for a pipeline, on a line of its own where the others are. */
+/** Returns `|> Kernel.+(1)` to append to a pipeline, on a new line if its last step is on one. */
 export const pipedIncrement = (pipeline: string): string => `${/\n[ \t]*(?=\|>[^\n]*$)/.exec(pipeline)?.[0] ?? ' '}|> Kernel.+(1)`;

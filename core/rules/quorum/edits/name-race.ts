@@ -17,8 +17,9 @@ import { promotionAt, startsWork } from './promotion';
 import { holdsName, type Slot, slotsWrittenBy } from './role';
 
 /**
- * The name still picks one process on each side, and every read of the role also asks for a majority. That covers a leader that is cut off, and
- * needs no retry after the partition. Withheld where a pattern or a guard reads the role, or the winner starts work at once.
+ * Suggests adding a majority check to every read of the role. The name still selects one process on each side of a partition. This covers a
+ * cut-off leader, and needs no retry after the partition.
+ * Not offered if a pattern or a `when` guard reads the role, or if the winner starts work immediately.
  */
 export function nameRaceSuggestions(file: FileFacts, race: NameRace, project: ProjectFacts | undefined): readonly Suggestion[] {
   const { module, claim, registration } = race;
@@ -38,7 +39,7 @@ export function nameRaceSuggestions(file: FileFacts, race: NameRace, project: Pr
       );
     });
   if ((claim && slots.length === 0) || startsWork(file, module, effects) || slots.some(isMatched)) return [];
-  // What is only passed on to the next state is not read.
+  // Copying the role into the next state does not count as a read.
   const isPassedOn = (e: Expr): boolean => writesIn(module, file).some(({ value, written }) => value === e || written === e);
   const reads = slots.flatMap((slot) =>
     exprs.filter((e) => readsPlace(file, e, slot.write.place) && !isPassedOn(e)).map((read) => ({ read, slot })),
@@ -61,7 +62,7 @@ export function nameRaceSuggestions(file: FileFacts, race: NameRace, project: Pr
     if (slot.leading === 'true' && parent?.kind !== 'call') return gated(read);
     if (parent?.kind === 'binary' && parent.operator === '==' && textOf(file, parent.right.range) === slot.leading) return gated(parent);
     const otherwise = holdsName(slot) || slot.following === 'nil' ? '' : `, else: ${slot.following}`;
-    // `nil` may go to a comparison, or to a caller that already gets it while there is no leader.
+    // Falling back to `nil` is safe only in a comparison, or in a reply that is already `nil` while there is no leader.
     const mayBeNil = writesIn(module, file).some(({ place, value }) => place.id === slot.write.place.id && isAtom(value, 'nil'));
     const takesNil = parent?.kind === 'binary' ? /^[!=]==?$/.test(parent.operator) : tagOf(parent) === 'reply' && mayBeNil;
     if (!otherwise && !takesNil) return undefined;
@@ -72,7 +73,7 @@ export function nameRaceSuggestions(file: FileFacts, race: NameRace, project: Pr
   return suggestWith(size, title, ...edits, ...lookups.map(gated), addFunction(file, first, `${comment}\n${quorum.definition}`));
 }
 
-/** `:global.whereis_name(:leader) == self()`, `node(holder) == node()`. */
+/** Matches `:global.whereis_name(:leader) == self()` or `node(holder) == node()`. */
 const asksForHolder = (file: FileFacts, e: Expr): boolean =>
   e.kind === 'binary' &&
   e.operator === '==' &&

@@ -1,4 +1,4 @@
-/** Suggestions for a leader that is picked from the visible nodes: there is none without a majority of the configured nodes. */
+/** Suggestions that require a majority of the configured nodes before a leader is picked from the visible ones. */
 
 import { shrinkageOf } from '../../../analysis/nodes/visible-nodes';
 import { bindingsUsedIn } from '../../../analysis/values/bindings';
@@ -24,23 +24,26 @@ import { takeoverSuggestions } from './takeover';
 
 type Project = ProjectFacts | undefined;
 
-/** None where the server stores the result and does not compute it again when the nodes change. */
+/**
+ * Suggests adding a quorum check through `edit`. Not offered if the server stores the result and does not recompute it when the nodes
+ * change.
+ */
 function withQuorum(file: FileFacts, at: Expr, pick: Pick, project: Project, edit: (check: string) => TextEdit | undefined) {
   const size = electorateSizeAt(file, at, project);
   const isKeptByModule = losesMembers(file, pick.collection);
-  // Where the module has its own candidates, other connected nodes have no vote.
+  // If the module has its own candidate list, count only those nodes.
   const members = isKeptByModule || shrinkageOf(file, pick.collection)?.found === 'probed' ? pick.collection : undefined;
   const isInScope = (e: Expr): boolean =>
     functionClauseOf(file, e) === functionClauseOf(file, at) && bindingsUsedIn(file, e).every((binding) => precedes(file, binding.at, at));
   if (!size || (members && !isInScope(members))) return [];
   const hasReplies = members !== undefined && !isKeptByModule;
   const quorum = quorumCheck(file, at, size, { takesNodes: members !== undefined, hasReplies, mayExist: true });
-  // The module's own list keeps a silent node for as long as `Node.list/0` does.
+  // Probe the nodes too: the module's own list keeps a silent node for as long as `Node.list/0` does.
   const checks = [quorum.call(members && codeOf(file, members.range)), ...(isKeptByModule ? [quorum.call()] : [])];
   const gate = edit(checks.join(' and '));
   const helpers = quorum.isDefined ? [] : [addFunction(file, at, `# Only one side of a partition has a majority.\n${quorum.definition}`)];
   const stored = storedFrom(file, at, pick.at);
-  // What is decided only at boot would never happen: a node starts without its peers.
+  // A check that runs only at boot would always fail, because a node starts without its peers.
   if (stored.length === 0 && !runsOnLeader(file, at) && !reasonOf(file, at)) return [];
   const again = isKeptByModule && 'Elect again whenever a node joins, or there is no leader after a partition.';
   const recheck = gate && recheckEdits(file, at, gate, stored.length > 0);
@@ -49,9 +52,9 @@ function withQuorum(file: FileFacts, at: Expr, pick: Pick, project: Project, edi
   return suggestWith(size, title, gate, ...recheck, ...helpers);
 }
 
-/** For `node() == hd(nodes)`, and for a `case` that asks the same. */
+/** Suggests a quorum check for `node() == hd(nodes)` or an equivalent `case`. */
 export function firstNodeSuggestions(file: FileFacts, e: Expr, pick: Pick, project: Project): readonly Suggestion[] {
-  // A role that is taken here has to be given up again.
+  // If the test leads to a takeover, the edit must also add a step-down.
   const takeover = takeoverDecidedBy(file, e);
   if (takeover) return takeoverSuggestions(file, takeover, project);
   return withQuorum(file, e, pick, project, (check) => {
@@ -67,7 +70,9 @@ export function firstNodeSuggestions(file: FileFacts, e: Expr, pick: Pick, proje
   });
 }
 
-/** A guard cannot call the check, so its result is bound first. Another clause has to take the node that may not lead. */
+/**
+ * Adds the quorum check as a `when` guard, through a variable because guards cannot call it. Requires a later clause to fall through to.
+ */
 function guardedCase(file: FileFacts, e: Case, check: string): TextEdit | undefined {
   const index = e.clauses.findIndex(({ patterns: [pattern] }) => pattern?.kind === 'list' && pattern.items[0]?.kind === 'unary');
   const { patterns: [pattern] = [], guard } = e.clauses[index] ?? {};
@@ -76,7 +81,10 @@ function guardedCase(file: FileFacts, e: Case, check: string): TextEdit | undefi
   return replaceCode(file, range, `${name} = ${check}\n\n${codeOf(file, range, [insertAt(pattern.range.end, ` when ${name}`)])}`);
 }
 
-/** For `… |> Kernel.==(node())`. A value that is the leader's name gets no edit: without a majority it would be `nil`. */
+/**
+ * Suggests a quorum check for `… |> Kernel.==(node())`. A value that is the leader's name gets no edit: without a majority it would be
+ * `nil`.
+ */
 export function pipedComparisonSuggestions(file: FileFacts, value: Expr, pick: Pick, project: Project): readonly Suggestion[] {
   const isComparison = value.kind === 'call' && /^===?$/.test(value.name) && value.args.some((arg) => isThisNode(file, arg));
   if (!isComparison || areGiven(pick.collection)) return [];
@@ -85,7 +93,7 @@ export function pipedComparisonSuggestions(file: FileFacts, value: Expr, pick: P
   return withQuorum(file, value, pick, project, (check) => replaceCode(file, value.range, `${check} and${operand}`));
 }
 
-/** The takeover in the branches that the comparison chooses between, or in the module. */
+/** Returns the takeover that the comparison's branches run, directly or through local functions. */
 function takeoverDecidedBy(file: FileFacts, e: Expr): Takeover | undefined {
   const branch = e.kind === 'case' ? e : enclosing(file, e, 'if', 'cond');
   const claims = branch ? claimsRunBy(file, branch) : [];

@@ -1,4 +1,4 @@
-/** What code does with a number. An edit may add one to it only if all of its uses are right afterwards. */
+/** Classifies the uses of a number. An edit may add one to it only if all uses stay correct. */
 
 import { halfBased } from '../../../analysis/nodes/quorum';
 import { defineOnward } from '../../../analysis/solver/flow-onward';
@@ -11,10 +11,15 @@ import { type FileFacts, fullNameOf, functionClauseOf, groupBy, onceFor, parentO
 import { calledName, children, type Expr } from '../../../elixir/ir';
 import type { ProjectFacts } from '../../../project/project';
 
-/** `reached`: a count has to be at least the number. `exceeded`: it has to be more. `index`: from zero. `other`: it is not followed. */
+/**
+ * - `reached`: a count must be at least the number.
+ * - `exceeded`: a count must be greater.
+ * - `index`: a zero-based index.
+ * - `other`: any use that is not understood.
+ */
 export type NumberUse = 'reached' | 'exceeded' | 'equalled' | 'halved' | 'added to' | 'index' | 'other';
 
-/** The uses besides `except`, also in the project's callers. To report it in a log or an error is none. */
+/** Returns the number's uses other than `except`, including those in other files. Logs and error values are ignored. */
 export function usesOfNumber(file: FileFacts, number: Expr, project: ProjectFacts | undefined, except?: Expr): readonly NumberUse[] {
   const pair = parentOf(file, number);
   const key = pair?.kind === 'pair' && pair.key.kind === 'atom' ? pair.key.value : undefined;
@@ -44,7 +49,7 @@ const usesOfFieldsIn = (file: FileFacts) =>
   }));
 
 const numberFlow: Onward<LocalUse> = {
-  // The flow itself drops the index of `Enum.at/2`, which is no part of the result.
+  // Stop at non-local calls. The default flow would lose the index of `Enum.at/2`, since it is not part of the result.
   stopAt: (file, by, { e, path }) =>
     by.kind === 'call' &&
     path.length === 0 &&
@@ -53,7 +58,7 @@ const numberFlow: Onward<LocalUse> = {
   to(file, { kind, by, e, path }) {
     if (by.kind === 'string' || isLogged(file, e) || path.some((selector) => selector.endsWith(':error'))) return [];
     if (by.kind === 'attribute-write') return each(readsIn(file).get(`@${by.name}`) ?? [], path);
-    // A state or a message leaves the function, and comes back in another one.
+    // A value under a key may reach another function in the state or a message, so continue at every read of that key.
     const key = path.at(-1);
     const isOption = kind === 'operand' && e.kind === 'list';
     if (key?.startsWith('.') && !isOption) return readsOfKey(readsIn(file).get(key) ?? [], file);
@@ -89,7 +94,7 @@ function operandUse(file: FileFacts, by: Expr, number: Expr): NumberUse {
   if (operands[1] === number && /^(?:Enum\.(?:at|fetch!?|drop|slice)|List\.pop_at|Kernel\.elem)$/.test(calledName(by))) return 'index';
   if (operator === '+') return 'added to';
   if (!/^(?:[<>]=?|[!=]==?)$/.test(operator)) return halfBased(file, by) ? 'halved' : 'other';
-  // `size == 0` asks whether there are other nodes.
+  // A comparison with a literal is not a quorum test: `size == 0` checks whether there are other nodes.
   if (operands.some(({ kind }) => kind === 'integer')) return 'other';
   if (/^[!=]/.test(operator)) return 'equalled';
   return /^(?:>=|<)$/.test(operator) === (operands[1] === number) ? 'reached' : 'exceeded';

@@ -1,4 +1,4 @@
-/** The statements with which a node takes over. */
+/** Analyses the statements that a node runs when it becomes the leader. */
 
 import { bindingOf } from '../../../analysis/values/bindings';
 import { calledFunction, clausesCalledBy, exprsRunBy } from '../../../analysis/values/data-flow';
@@ -12,7 +12,9 @@ import { atomsSentIn, handlersOf } from './check-timer';
 import { holdsPid, type Slot } from './role';
 import { shapeOf } from './takeover-fallback';
 
-/** The branch around the site, without the restart of the timer that leads to it: that also happens without a takeover. */
+/**
+ * Returns the statements of the branch around `site`, except the restart of the triggering timer, which is also needed without a takeover.
+ */
 export function promotionAt(file: FileFacts, site: Expr): readonly Expr[] {
   const own = functionClauseOf(file, site);
   const handlers = [own, ...causesOf(file, site).map((cause) => functionClauseOf(file, cause))];
@@ -59,9 +61,9 @@ function needsNoUndoing(file: FileFacts, call: Call): boolean {
 export const computes = (call: Call): boolean =>
   /^(?:Kernel|Logger|IO|Enum|List|Map|MapSet|Keyword|Node)$/.test(call.module ?? '') && !/^(?:send|spawn|apply|exit)/.test(call.name);
 
-/** Whether the code writes the slots, and otherwise only logs, resets a counter, or tells other nodes who leads. */
+/** Whether the code only writes the role (`slots`), logs, resets counters, or announces the leader to other nodes. */
 export function onlyWritesRole(file: FileFacts, module: ModuleDef, run: ReadonlySet<Expr>, slots: readonly Slot[]): boolean {
-  // The check tells the followers a name, but no pid.
+  // The generated check can replace an announcement of the leader's node name, but not of its pid.
   const isAnnouncement = ({ name, args: [target] }: Call): boolean =>
     !slots.some(holdsPid) && (/^(?:abcast|multi_?cast)$/.test(name) || (/^(?:send|cast)$/.test(name) && target?.kind === 'tuple'));
   const isCovered = ({ place, value, written }: Write): boolean =>
@@ -75,14 +77,17 @@ export function onlyWritesRole(file: FileFacts, module: ModuleDef, run: Readonly
   );
 }
 
-/** Whether the code ends in the state, or in what a callback returns. */
+/** Returns whether the code evaluates to a bare state or to a `{:noreply, …}` tuple. Undefined for anything else. */
 export function endOf(file: FileFacts, code: Expr): 'noreply' | 'state' | undefined {
   const shape = shapeOf(file, code);
   if (tagOf(shape) === 'noreply') return 'noreply';
   return shape.kind === 'map' || /^(?:Map\.|Kernel\.(?:put_in|struct))/.test(calledName(shape)) ? 'state' : undefined;
 }
 
-/** Where the takeover is decided last: in a helper with branches or several clauses, or in the callback for a message to itself. */
+/**
+ * Returns the last decision point on the path from `site` to `claim`: in a helper with branches or several clauses, or in the handler of a
+ * message to self.
+ */
 export function innermostSite(file: FileFacts, site: Expr, claim: Expr, hops = 3): Expr {
   if (site === claim || hops === 0) return site;
   const clauses = clausesCalledBy(file, site);

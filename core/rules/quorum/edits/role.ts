@@ -1,4 +1,4 @@
-/** What a promotion writes, as code: whether this node leads, and the writes that begin and end that. */
+/** Finds where a promotion stores the role, and generates code that tests, sets and clears it. */
 
 import { patternIds } from '../../../analysis/summaries/field-writes';
 import { parameterBehind } from '../../../analysis/values/bindings';
@@ -9,7 +9,10 @@ import { codeOf } from '../../../lint/edits/code';
 import { isSelf, isThisNode, namesLeader, writesRole } from '../analysis/claims';
 import { namesOf, type Place, type Write, writesIn } from '../analysis/state-writes';
 
-/** A place that tells whether this node leads. Its code reads no variable but `state`, and `following` also `leader`. */
+/**
+ * A location that records whether this node leads, with code to read it and its values on a leader and on a follower. The code uses only
+ * the variable `state`, and in `following` also `leader`.
+ */
 export interface Slot {
   readonly write: Write;
   readonly read: string;
@@ -17,12 +20,12 @@ export interface Slot {
   readonly following: string;
 }
 
-/** Whether it holds the leader's name, on every node. */
+/** Whether the slot holds the leader's node name, on followers too. */
 export const holdsName = ({ following }: Slot): boolean => /\bleader\b/.test(following);
 
 export const holdsPid = ({ leading }: Slot): boolean => leading === 'self()';
 
-/** The slots that this code writes, the most telling one first. None if one of them cannot be read or written back. */
+/** Returns the slots that the code writes, the best indicator of leadership first. Empty if a role slot cannot be read or reset. */
 export function slotsWrittenBy(file: FileFacts, module: ModuleDef, run: ReadonlySet<Expr>): readonly Slot[] {
   const slots = new Map<string, Slot>();
   for (const write of writesIn(module, file)) {
@@ -46,7 +49,7 @@ function isState(file: FileFacts, e: Expr | undefined): boolean {
 
 const follows = /follow|standby|backup|replica|secondary|passive|slave/;
 
-/** What a node that does not lead has there. */
+/** Returns code for the value that a follower holds at the write's target. */
 function oppositeOf(file: FileFacts, module: ModuleDef, { place, value }: Write, isRole: boolean): string | undefined {
   if (isSelf(file, value)) {
     const isOwn = place.kind === 'field' && /^(?:me|self|id|node|name|my_\w+)$/.test(place.key);
@@ -60,7 +63,7 @@ function oppositeOf(file: FileFacts, module: ModuleDef, { place, value }: Write,
   if (named || !isRole) return named ?? (atoms.length === 1 ? atoms[0] : undefined);
   const [tag, held, ...more] = tupleItems(others.find(({ kind }) => kind === 'tuple'));
   if (!tag) return atoms[0] ?? ':follower';
-  // `:leader` beside `{:follower, leader}`.
+  // The state may be either `:leader` or `{:follower, leader}`.
   const isName = namesOf(module, { id: '1', kind: 'item', index: 1 }).some(namesLeader);
   return tag.kind === 'atom' && held && more.length === 0 && isName ? `{:${tag.value}, leader}` : undefined;
 }
@@ -82,7 +85,7 @@ function readOf(file: FileFacts, module: ModuleDef, { place, at }: Write): strin
     const initial = states.filter((write) => functionClauseOf(file, write.at)?.def.name === 'init').map(({ value }) => value);
     const has = (e: Expr): boolean =>
       e.kind === 'map' && !e.base && !patternIds(file).has(e.id) && e.pairs.some(({ key }) => isAtom(key, place.key));
-    // `%{state | key: value}` also proves the key.
+    // `%{state | key: value}` also proves that the key exists.
     const isUpdated = at.kind === 'map' && isState(file, at.base);
     const isInStruct = initial.some(
       (e) => e.kind === 'map' && e.struct?.kind === 'alias' && findModule(file, e.struct.name)?.struct?.has(place.key),
@@ -107,13 +110,13 @@ function readOf(file: FileFacts, module: ModuleDef, { place, at }: Write): strin
   }[calledName(call)];
 }
 
-/** The condition that the slot says what a leader has there, or that it does not. */
+/** Returns an Elixir condition that the slot holds the leader's value, negated if `leads` is false. */
 export function testOf({ read, leading }: Slot, leads: boolean): string {
   if (leading === 'true') return leads ? read : `!${read}`;
   return `${read} ${leads ? '==' : '!='} ${leading}`;
 }
 
-/** The end of a callback that writes the slots. */
+/** Returns code that writes the slots and ends in `{:noreply, …}`. */
 export function writing(file: FileFacts, slots: readonly Slot[], side: 'leading' | 'following'): string {
   const [statements, fields]: [string[], string[]] = [[], []];
   let state = 'state';

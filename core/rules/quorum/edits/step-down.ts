@@ -1,6 +1,7 @@
 /**
- * Makes a server's role follow the election. The check looks at the nodes that are there, not at an event, so it also covers a boot, a restart,
- * the order of `:nodedown` messages and the heal. It writes the role and repeats none of the takeover's statements.
+ * Adds a periodic check that keeps a server's role in line with the election. It polls the nodes instead of reacting to events, so it also
+ * covers boots, restarts, any order of `:nodedown` messages and healed partitions. It writes the role, and repeats none of the takeover's
+ * statements.
  */
 
 import { exprsRunBy } from '../../../analysis/values/data-flow';
@@ -26,7 +27,7 @@ import { holdsName, holdsPid, type Slot, slotsWrittenBy, testOf, writing } from 
 
 export interface StepDown {
   readonly edits: readonly TextEdit[];
-  /** What takes the place of the promotion's statements, if they change. */
+  /** The edit to the promotion's statements, if they need one. */
   readonly promotion?: TextEdit | undefined;
 }
 
@@ -36,8 +37,8 @@ type Arm = readonly [condition: string, body: string];
 const unchanged = '{:noreply, state}';
 
 /**
- * Undefined unless the module is a `GenServer` in which a node leads again after it has stepped down: by the module's own timeout for a silent
- * leader, or else because the role is all that a takeover changes, so that the check can write it.
+ * Returns the step-down edits for a `GenServer`. Undefined unless a node can lead again afterwards: through the module's own timeout for a
+ * silent leader, or because a takeover changes only the role, which the check can write.
  */
 export function stepDownOf(
   file: FileFacts,
@@ -66,7 +67,7 @@ export function stepDownOf(
   if (!hasTimeout) return onlyWritesRole(file, module, run, slots) ? withCheck(roleCheck(file, election, slots, message)) : undefined;
   const watchdog = timerMessageOf(file, reason);
   if (watchdog === undefined) return undefined;
-  // The takeover ended the timer with which a follower waits for the leader.
+  // Restart the follower's timer for a silent leader if the takeover ended it.
   const restart = isPeriodic(file, reason, site) ? '' : `send(self(), :${watchdog})\n`;
   const arms: Arm[] = [
     ['leader == node()', unchanged],
@@ -76,7 +77,7 @@ export function stepDownOf(
   return withCheck(checkOf(election, first, arms, message));
 }
 
-/** The check that writes the role on every node. A follower keeps the name of the last leader while there is none. */
+/** Generates the check that writes the role on every node. While there is no leader, a follower keeps the last one's name. */
 function roleCheck(file: FileFacts, election: Election, slots: Slots, message: string): string {
   const learnsName = slots.some(holdsName) && !slots.some(holdsPid);
   const arms: Arm[] = [
@@ -87,7 +88,10 @@ function roleCheck(file: FileFacts, election: Election, slots: Slots, message: s
   return checkOf(election, slots[0], arms, message);
 }
 
-/** Any message restarts the timeout of a `GenServer`, so only the leader can have a timer, and only if it does nothing on `:timeout`. */
+/**
+ * Returns the `cond` arms of a check that repeats on the leader only, because any message resets a follower's `GenServer` timeout.
+ * Undefined if the leader also does work on `:timeout`.
+ */
 function armsOfLeader(file: FileFacts, module: ModuleDef, site: Expr, slot: Slot, down: string, timeout: Expr): readonly Arm[] | undefined {
   const [own, message] = [functionClauseOf(file, site), checkMessageOf(file, module)];
   const isUsed = handlersOf(module, 'timeout').some(
@@ -102,7 +106,7 @@ function armsOfLeader(file: FileFacts, module: ModuleDef, site: Expr, slot: Slot
   ];
 }
 
-/** The body of the callback. With a `message` it runs again on every node. */
+/** Generates the body of the check's callback. If `message` is given, the check reschedules itself on every node. */
 function checkOf({ round, publish }: Election, slot: Slot, arms: readonly Arm[], message?: string): string {
   const branches = elixir`
     cond do
@@ -113,7 +117,7 @@ function checkOf({ round, publish }: Election, slot: Slot, arms: readonly Arm[],
 
 const steppingDown = /step_?down|resign|demot|abdicat|relinquish|stand_?down|minority/i;
 
-/** The end of a callback that calls the module's own function for stepping down, which knows what to stop. */
+/** Returns a callback result that calls the module's own step-down function, if it has one. That function knows which work to stop. */
 function demotionIn(file: FileFacts, module: ModuleDef): string | undefined {
   const def = module.functions.find(
     ({ name, arity }) => arity === 1 && (steppingDown.test(name) || /^become_(?:follower|standby|backup|replica|secondary)$/.test(name)),

@@ -1,4 +1,4 @@
-/** A leader that a server computes and stores, and whether it computes it again when the nodes change. */
+/** Finds where a server stores a computed leader, and whether it recomputes it when the nodes change. */
 
 import { bindingsUsedIn } from '../../../analysis/values/bindings';
 import { calledFunction, exprsRunBy, ingredientsOf } from '../../../analysis/values/data-flow';
@@ -27,14 +27,14 @@ export function storedFrom(file: FileFacts, e: Expr, other?: Expr): readonly Wri
   return writes.filter((write, at) => writes.findIndex(({ place }) => place.id === write.place.id) === at);
 }
 
-/** What computes the value; not what computed the state from which it reads. */
+/** Returns the code that computes the written value, stopping at reads of the state. */
 const codeBehind = (file: FileFacts, { written }: Write): readonly Expr[] =>
   exprsRunBy(
     file,
     ingredientsOf(file, written, (part) => part.kind === 'field' || isVariable(part, 'state')),
   );
 
-/** Whether a leader computes the place again from the nodes: on a timer, or on both `:nodeup` and `:nodedown`. */
+/** Whether a leader recomputes the stored value from the node list: on a timer, or on both `:nodeup` and `:nodedown`. */
 export function isKeptFresh(file: FileFacts, { at, place }: Write): boolean {
   const module = moduleOf(file, at) as ModuleDef;
   const listsNodes = (write: Write): boolean =>
@@ -49,8 +49,8 @@ export function isKeptFresh(file: FileFacts, { at, place }: Write): boolean {
 }
 
 /**
- * A cut-off leader may get `:nodedown` after its successor does, so a role that only node events update needs a timer too. The timer repeats the
- * statements of such a clause, without its logging. Undefined where they have effects, or read the event.
+ * Adds a timer to a role that only node events update, because a cut-off leader may get `:nodedown` later than its successor. The timer
+ * repeats the event clause's statements, without logging. Undefined if they have side effects or use the event.
  */
 export function recheckEdits(file: FileFacts, election: Expr, gate: TextEdit, isStored: boolean): readonly TextEdit[] | undefined {
   const module = moduleOf(file, election);

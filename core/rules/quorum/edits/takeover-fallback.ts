@@ -1,4 +1,4 @@
-/** What a branch returns when its takeover is refused: the same kind of result, with the state unchanged and the timer running again. */
+/** Generates the `else` branch for a refused takeover: the same kind of result, with the state unchanged and the timer restarted. */
 
 import { bindingOf, bindingsUsedIn } from '../../../analysis/values/bindings';
 import { definitionsOf, exprsRunBy, localCallsOf, precedes, resultsOf } from '../../../analysis/values/data-flow';
@@ -15,7 +15,7 @@ import { isSelf } from '../analysis/claims';
 import { lossMessageOf, reasonOf, timersFor } from '../analysis/takeovers';
 import { serverTimeoutOf } from './check-timer';
 
-/** Names the state in the head of a callback whose fallback returns it. */
+/** Binds `state` in the callback's head if the fallback code needs it. */
 export function namedState({ def, clause }: FunctionClause, fallback: string): readonly TextEdit[] {
   const pattern = clause.patterns.at(-1);
   if (!pattern || nameInPattern(pattern) || !def.name.startsWith('handle_') || !/\bstate\b/.test(fallback)) return [];
@@ -25,7 +25,10 @@ export function namedState({ def, clause }: FunctionClause, fallback: string): r
 /** Whether the code can be copied to another function of the module. */
 const isClosed = (e: Expr): boolean => !hasPart(e, 'variable');
 
-/** The `else` for the statements of a takeover, the last of `all` in their branch; empty where it needs none, undefined where the state has no name or the timer cannot be repeated. */
+/**
+ * Returns the `else` code for a takeover's `statements`, which are the tail of `all`, the whole branch. Empty if no `else` is needed.
+ * Undefined if the state has no name or the timer cannot be restarted.
+ */
 export function fallbackOf(
   file: FileFacts,
   clause: FunctionClause,
@@ -63,7 +66,7 @@ export function fallbackOf(
   if (state && returnsState(file, result, state)) return lines(before, next);
   const outcome = shapeOf(file, result);
   if (shape === 'ok' || isAtom(outcome, 'true') || isAtom(outcome, 'false')) return lines(before, oppositeOf(outcome));
-  // What another branch returns when there is nothing to do: an atom, or the leader that there is.
+  // Reuse the "nothing to do" result of another branch: an atom, or the current leader.
   const isIdle = (other: Expr): boolean =>
     other.kind === 'atom'
       ? /^(?:ok|noop|follower|standby|false)$/.test(other.value)
@@ -77,7 +80,7 @@ export function fallbackOf(
   return lines(before, isRead(file, result, tellsWhoLeads) ? (oppositeOf(outcome) ?? openRefusal) : undefined);
 }
 
-/** For a result of which the code does not show what its readers take in its place. */
+/** The fallback when the code does not show which failure value callers accept. */
 export const openRefusal = tabStop('raise "no majority of the nodes is visible"');
 
 function oppositeOf(outcome: Expr): string | undefined {
@@ -85,7 +88,7 @@ function oppositeOf(outcome: Expr): string | undefined {
   return isAtom(outcome, 'true') ? 'false' : isAtom(outcome, 'false') ? 'true' : undefined;
 }
 
-/** Whether code uses the value, here or in a caller. `unseen` is the answer for a function without callers in the file. */
+/** Whether the value is used, here or in a caller. Returns `unseen` for a function without callers in the file. */
 function isRead(file: FileFacts, e: Expr, unseen: boolean, hops = 4): boolean {
   const own = functionClauseOf(file, e);
   if (!own || !resultsOf(own.clause.body).includes(e)) return isResultUsed(file, e);
@@ -93,7 +96,7 @@ function isRead(file: FileFacts, e: Expr, unseen: boolean, hops = 4): boolean {
   return calls.length === 0 ? unseen : calls.some((call) => isRead(file, call, unseen, hops - 1));
 }
 
-/** The expression that gives a result its form, through variables and functions of the module. */
+/** Resolves variables and local calls to the expression that determines the result's shape. */
 export function shapeOf(file: FileFacts, e: Expr, hops = 4): Expr {
   const [next] = hops > 0 ? definitionsOf(file, e).flatMap(resultsOf) : [];
   return next ? shapeOf(file, next, hops - 1) : e;
@@ -112,7 +115,7 @@ function stateOf(file: FileFacts, { def, clause }: FunctionClause, result: Expr)
   return names.find((name) => name === 'state') ?? (root?.kind === 'variable' && result.kind === 'map' ? root.name : undefined);
 }
 
-/** `state` of `%{state | …}`, `Map.put(state, …)`, `put_in(state.role, …)`, `become_leader(state)`. */
+/** Returns the `state` in `%{state | …}`, `Map.put(state, …)`, `put_in(state.role, …)` or `become_leader(state)`. */
 function rootOf(e: Expr | undefined): Expr | undefined {
   const inner = e?.kind === 'map' ? e.base : e?.kind === 'call' ? e.args[0] : e?.kind === 'field' || e?.kind === 'access' ? e.subject : e;
   return inner === e ? e : rootOf(inner);
@@ -123,7 +126,7 @@ function returnsState(file: FileFacts, result: Expr, state: string): boolean {
   return shapeOf(file, result).kind === 'map' || isVariable(root, state);
 }
 
-/** The timeout with which the server waits for the next message, for a clause that handles `:timeout`. */
+/** For a clause that handles `:timeout`, returns the `GenServer` timeout to put in its result. */
 function serverTimeout(file: FileFacts, { def, clause }: FunctionClause, isReturned: boolean): readonly string[] {
   const timeout = isReturned && atomOrTagOf(clause.patterns[0]) === 'timeout' && serverTimeoutOf(file, def.module);
   return timeout ? [isClosed(timeout) ? codeOf(file, timeout.range) : tabStop(codeOf(file, timeout.range))] : [];
@@ -135,7 +138,10 @@ function repeatedStateTimeout(file: FileFacts, { def, clause }: FunctionClause):
   return action ? `{:keep_state_and_data, [${codeOf(file, action.range)}]}` : ':keep_state_and_data';
 }
 
-/** A timer fires once: unless the rest of the clause starts it again, the fallback has to. `next` is the state that holds the new timer. */
+/**
+ * Returns code that restarts the clause's one-shot timer, unless the rest of the clause does. `before` is a statement, and `next` a state
+ * that holds the new timer.
+ */
 function restartedTimer(
   file: FileFacts,
   clause: FunctionClause,
@@ -151,7 +157,7 @@ function restartedTimer(
   );
   const [timer] = starts;
   if (!timer || exprsRunBy(file, always).some((e) => starts.some((start) => start === e))) return {};
-  // A delay between the loss of the leader and the takeover is no watchdog.
+  // A timer that only delays the takeover after the leader is lost needs no restart.
   if (starts.every((start) => functionClauseOf(file, start) !== clause && reasonOf(file, start))) return {};
   const helper = functionClauseOf(file, timer)?.def;
   const calls = helper?.kind === 'defp' ? localCallsOf(file, helper) : [];
@@ -169,7 +175,10 @@ function restartedTimer(
     : { before: code };
 }
 
-/** The code of `e` for the place of the statements. What another clause takes from its state is read from `state`; any other variable is unbound there. */
+/**
+ * Returns the code of `e`, adapted to run at `statements`. Variables bound from another clause's state become reads of `state`. Undefined
+ * if any other variable would be unbound.
+ */
 function copiedInto(
   file: FileFacts,
   clause: FunctionClause,

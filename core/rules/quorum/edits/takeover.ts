@@ -1,4 +1,7 @@
-/** Suggestions for a takeover: it needs a majority of the configured nodes, of those only one may lead, and only while it has them. */
+/**
+ * Suggestions that make a takeover safe: require a majority of the configured nodes, elect only one of them, and step down without the
+ * majority.
+ */
 
 import { callingClausesOf, exprsRunBy, ingredientsOf, resultsOf } from '../../../analysis/values/data-flow';
 import { wordsOf } from '../../../analysis/values/name-words';
@@ -27,7 +30,10 @@ import { fallbackOf, namedState, openRefusal } from './takeover-fallback';
 type Project = ProjectFacts | undefined;
 type Takeovers = readonly [Takeover, ...Takeover[]];
 
-/** The whole remedy where it can be written. The others only gate the takeover, and leave a finding of `leader-never-steps-down`. */
+/**
+ * Returns the complete suggestion first, if it can be generated. The others only guard the takeover, and leave a `leader-never-steps-down`
+ * finding.
+ */
 export function takeoverSuggestions(file: FileFacts, takeover: Takeover, project: Project): readonly Suggestion[] {
   const clause = functionClauseOf(file, takeover.site);
   const size = electorateSizeAt(file, takeover.site, project);
@@ -36,7 +42,7 @@ export function takeoverSuggestions(file: FileFacts, takeover: Takeover, project
   if ((size.isLocal && takeovers.length > 1) || leavesClaim(file, takeovers)) return [];
   const [, ...others] = takeovers;
   const inner = { ...takeover, site: innermostSite(file, takeover.site, takeover.claim) };
-  // Other takeovers that end there are covered by its gate.
+  // Takeovers that reach the same inner site share its quorum check.
   const apart = others.filter(({ site, claim }) => innermostSite(file, site, claim) !== inner.site);
   const [whole = []] = [
     inner.site === takeover.site || size.isLocal ? [] : electionSuggestions(file, clause, [inner, ...apart], project),
@@ -44,7 +50,7 @@ export function takeoverSuggestions(file: FileFacts, takeover: Takeover, project
   ].filter(({ length }) => length > 0);
   const { module } = clause.def;
   const mayBreakTie = whole.length === 0 && !ranksNodes(file, takeovers) && isOpenToAll(file, module, project);
-  // Where the lowest node is a process that misses the failure, nobody takes over.
+  // In a process, offer the tie-break last: if the lowest node misses the failure, no node takes over.
   const tieBreaks = !mayBreakTie ? [false] : isProcess(module) ? [false, true] : [true, false];
   return [...whole, ...tieBreaks.flatMap((breaksTie) => gateSuggestions(file, clause, takeovers, size, breaksTie))];
 }
@@ -56,18 +62,18 @@ function leavesClaim(file: FileFacts, takeovers: Takeovers): boolean {
   return claimsIn(file).some((claim) => around.some(({ branch }) => isIn(branch, claim)) && !around.some(({ body }) => isIn(body, claim)));
 }
 
-/** Whether an edit may choose among the nodes by their names. */
+/** Whether an edit may elect by node name: every node is a candidate, and nothing else decides who leads. */
 const isOpenToAll = (file: FileFacts, module: ModuleDef, project: Project): boolean =>
   runsOnEachNode(file, module, project) && !hasOtherArbiter(file, module) && !electsAmongSome(file, module, project);
 
-/** The takeovers of a module are one election, so each of them needs the check. */
+/** Returns the takeover followed by the module's other ones. They form one election, so each needs the check. */
 function withOthers(file: FileFacts, takeover: Takeover): Takeovers {
   const all = [takeover, ...takeoversIn(file).filter(({ site }) => moduleOf(file, site) === moduleOf(file, takeover.site))];
   const bodies = all.map(({ site }) => bodyAround(file, site).body);
   return [takeover, ...all.filter((_, at) => at > 0 && bodies.indexOf(bodies[at] as Expr) === at)];
 }
 
-/** For a takeover that has its quorum check. */
+/** Suggests a step-down for a takeover that already has a quorum check. */
 export function stepDownSuggestions(file: FileFacts, [gate]: readonly Gate[], project: Project): readonly Suggestion[] {
   if (!gate) return [];
   const { check, claim } = gate;
@@ -75,7 +81,7 @@ export function stepDownSuggestions(file: FileFacts, [gate]: readonly Gate[], pr
   const own = functionClauseOf(file, check);
   const site = own && siteOf(file, own.clause, claim);
   if (!own || !site) return [];
-  // A takeover that calls this function is covered by its gate.
+  // A takeover that calls this function is covered by its quorum check.
   const [, ...others] = withOthers(file, { claim, site, reason: check });
   const isCaller = (other: Takeover): boolean => exprsRunBy(file, [other.site]).includes(site);
   const { reason = check } = takeoversIn(file).find((other) => other.claim === claim) ?? {};
@@ -92,7 +98,7 @@ function ranksNodes(file: FileFacts, takeovers: Takeovers): boolean {
   });
 }
 
-/** The module's own list of candidates, `nodes` of `Enum.filter(nodes, &(&1 > node()))`. Other connected nodes have no vote. */
+/** Returns the module's own candidate list: `nodes` in `Enum.filter(nodes, &(&1 > node()))`. Other connected nodes have no vote. */
 function rankedList(file: FileFacts, clause: FunctionClause, site: Expr): Expr | undefined {
   for (const e of exprsIn(file, clause)) {
     const [list, test] = e.kind === 'call' && e.module === 'Enum' && e.range.end <= site.range.start ? e.args : [];
@@ -104,7 +110,7 @@ function rankedList(file: FileFacts, clause: FunctionClause, site: Expr): Expr |
   return undefined;
 }
 
-/** Whether a `handle_call/3` runs the election: its caller has always got a leader so far. */
+/** Whether a `handle_call/3` runs the election. Its callers may rely on always getting a leader. */
 const answersCaller = (file: FileFacts, { def }: FunctionClause): boolean =>
   def.name === 'handle_call' || callingClausesOf(file, def).some((caller) => caller.def.name === 'handle_call');
 
@@ -121,7 +127,7 @@ function detectsSilence(file: FileFacts, { reason }: Takeover): boolean {
   return waits || words.some((word) => /^(?:timeout|heartbeats?|beat|hb|seen|heard|contact|missed|misses|time)$/.test(word));
 }
 
-/** Gates the takeover, and no more. */
+/** Suggests a quorum check around the takeover, without a step-down. */
 function gateSuggestions(
   file: FileFacts,
   clause: FunctionClause,
@@ -159,7 +165,9 @@ function gateSuggestions(
   );
 }
 
-/** Gates the takeover, and makes the role follow the election from then on. `existing` is the module's own quorum check. */
+/**
+ * Suggests a quorum check around the takeover, plus a periodic election that updates the role. `existing` is the module's own quorum check.
+ */
 function electionSuggestions(
   file: FileFacts,
   clause: FunctionClause,
@@ -170,7 +178,7 @@ function electionSuggestions(
   const [takeover, ...others] = takeovers;
   const { module } = clause.def;
   const hasTimeout = takeovers.some((each) => detectsSilence(file, each));
-  // A protocol in which the nodes rank themselves has to agree with no second one.
+  // Do not add a second election if the nodes already rank themselves: the two could disagree.
   const hasProtocol = ranksNodes(file, takeovers) && (hasTimeout || others.length > 0);
   if (hasProtocol || !isOpenToAll(file, module, project)) return [];
   const size = electorateSizeAt(file, takeover.site, project);
@@ -198,9 +206,9 @@ const requestsFor = (file: FileFacts, clause: FunctionClause, breaksTie: boolean
 ];
 
 interface Gating {
-  /** To the statements of the takeover. */
+  /** An edit to the takeover's statements. */
   readonly change?: TextEdit | undefined;
-  /** A statement for the case that it is refused. */
+  /** A statement to run when the takeover is refused. */
   readonly retry?: string | undefined;
 }
 
@@ -214,7 +222,7 @@ function gateOf(file: FileFacts, site: Expr, condition: string, { change, retry 
   if (branch?.kind === 'if' && !branch.unless && body === branch.consequent && isIdle(branch.alternative) && !waitsAgain) {
     return [extended(file, branch.condition, condition), ...(change ? [replaceCode(file, change.range, change.newText)] : [])];
   }
-  // Assignments that come first also happen without a takeover.
+  // Keep leading assignments outside the new `if`, so that they also run without a takeover.
   const all = statementsOf(body);
   const start = promotionAt(file, site).find(
     (e) => change || e.kind !== 'match' || exprsRunBy(file, [e]).some((run) => run === site || claimsIn(file).includes(run)),
@@ -223,7 +231,7 @@ function gateOf(file: FileFacts, site: Expr, condition: string, { change, retry 
   const [first, last] = [statements[0], statements.at(-1)];
   const fallback = first && fallbackOf(file, clause, statements, branch, all);
   if (!first || !last || fallback === undefined) return [undefined];
-  // Every boot begins without a majority.
+  // A fallback that raises would crash at every boot, since a node starts without a majority.
   if (retry && fallback.includes(openRefusal)) return [undefined];
   const isOnOwnLine =
     file.text.slice(first.range.start - indentationAt(file.text, first.range.start).length, first.range.start).trim() === '';
@@ -236,7 +244,7 @@ function gateOf(file: FileFacts, site: Expr, condition: string, { change, retry 
   return [...namedState(clause, fallback), replaceCode(file, range, [guarded, otherwise, 'end'].filter(Boolean).join('\n'))];
 }
 
-/** Whether the other branch is also right for a node that may not take over: it does nothing. */
+/** Whether the branch does nothing, and so also suits a node that may not take over. */
 const isIdle = (branch: Expr | undefined): boolean =>
   !branch || (statementsOf(branch).length === 1 && resultsOf(branch).every((end) => !hasPart(end, 'call', 'map')));
 
@@ -244,7 +252,7 @@ const waitsOnce = (file: FileFacts, { def, clause }: FunctionClause, site: Expr)
   def.name === 'handle_info' &&
   (isAtom(clause.patterns[0], 'timeout') || (timerMessageOf(file, site) !== undefined && !isPeriodic(file, site)));
 
-/** `a and b`; `&&` where `a` need not be a boolean. */
+/** Appends `and condition` to `e`, or `&& condition` if `e` may not be a boolean. */
 function extended(file: FileFacts, e: Expr, condition: string): TextEdit {
   const isBoolean = (part: Expr): boolean =>
     part.kind === 'binary' ? !/^(?:&&|\|\|)$/.test(part.operator) : part.kind === 'unary' || ('name' in part && /^is_|\?$/.test(part.name));

@@ -15,7 +15,7 @@ import { usesOfNumber } from './number-uses';
 
 const title = 'Count this node too';
 
-/** Counts this node too, where all visible nodes are counted. */
+/** Returns a fix that adds this node to a count of all visible nodes. */
 export function thisNodeFix(file: FileFacts, count: Expr, others: readonly TextEdit[]): Fix | undefined {
   const [nodes] = visibleNodesOf(file, count);
   const counted = count.kind === 'call' ? count : definitionOf(file, count, 1);
@@ -35,7 +35,7 @@ export function thisNodeFix(file: FileFacts, count: Expr, others: readonly TextE
 export const thisNodeSuggestions = (file: FileFacts, count: Expr, others: readonly TextEdit[] = []): readonly Suggestion[] =>
   suggestFix(title, plusOne(file, count), ...others);
 
-/** For a count that is named as the size of the cluster. None where a use may rely on it being the number of the other nodes. */
+/** Suggests adding this node to a count with a name like `cluster_size`, unless a use may rely on it excluding this node. */
 export const sizeSuggestions = (file: FileFacts, size: Expr, project: ProjectFacts | undefined): readonly Suggestion[] =>
   usesOfNumber(file, size, project).every((use) => use === 'halved' || use === 'exceeded') ? thisNodeSuggestions(file, size) : [];
 

@@ -1,4 +1,4 @@
-/** Lookups of a process, also behind a function of the project, and the calls that run when they find none. */
+/** Finds process lookups, including wrapped ones, and the calls that run when no process is found. */
 
 import { type Outcome, outcomesOf } from '../../../analysis/solver/outcomes';
 import { calleeOf, described, perFunction } from '../../../analysis/summaries/descriptions';
@@ -15,13 +15,15 @@ export const allLookups = [...lookups, 'Registry.lookup/2'];
 
 export const isLookup = (e: Expr): boolean => allLookups.some((name) => name.split('/')[0] === calledName(e));
 
-/** `registry` is undefined for that of one node. `shape` is the result when no process is found. */
+/** Returns the lookup's registry (undefined if node-local), and the shape of its result when no process is found. */
 function missOf(file: FileFacts, call: Call): { readonly registry: string | undefined; readonly shape: Shape } {
   const { registry, absent = 'empty' } = lookupOf(file, call) ?? {};
   return { registry, shape: absent === 'empty' ? emptyList : absent };
 }
 
-/** The branches that run, and the outcomes. A literal that a branch makes of the miss, such as `:error`, is followed in turn. */
+/**
+ * Returns the branches that run on a miss, and the outcomes. If a branch turns the miss into a literal such as `:error`, follows that too.
+ */
 function onMiss(file: FileFacts, call: Call, shape: Shape) {
   const absent = (['undefined', 'nil', 'false'] as const).find((atom) => atom === shape) ?? 'empty';
   const bodyOf = ({ branch, by, shape }: Outcome) =>
@@ -33,7 +35,7 @@ function onMiss(file: FileFacts, call: Call, shape: Shape) {
   return { branches: [...branches, ...next.flatMap(bodyOf)], outcomes: [...first, ...next] };
 }
 
-/** What a function returns when its lookup finds nothing. */
+/** For each function with a lookup, gives the shape that it returns on a miss. */
 const missesIn = (file: FileFacts) =>
   perFunction(file, ({ clauses }) => {
     const [call] = clauses.flatMap((clause) => callsTo(file, allLookups, clause));
@@ -43,7 +45,7 @@ const missesIn = (file: FileFacts) =>
     return returned === undefined ? undefined : { registry, shape: returned };
   });
 
-/** `calls` has those of the branches first, and then those of the file's functions that they call. */
+/** Returns each lookup with the code that runs on a miss. `calls` lists the branches' direct calls first, then those in local callees. */
 export const missedLookupsIn = (file: FileFacts, code: Code) =>
   [...file.calls.values()].flat().flatMap((call) => {
     const isHelper = isCompared(file, call) && code.mayReach(calledName(call), /lookup|whereis/, 0);

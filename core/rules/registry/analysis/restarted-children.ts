@@ -1,4 +1,4 @@
-/** Whether a child is started again: by its supervisor, or by another process through that. */
+/** Determines whether a child is restarted, by its supervisor or at the request of another process. */
 
 import { type CallSite, callersOf, callSiteOf, keyOf, stepAt } from '../../../analysis/calls/call-graph';
 import { defineFlow } from '../../../analysis/solver/flow';
@@ -21,7 +21,7 @@ export function restartOf(module: ModuleDef): string | undefined {
   return written.map((options) => restartIn(options).restart).find((restart) => restart !== undefined);
 }
 
-/** The modules and atoms that name a child or a supervisor. `all` is the result of `which_children`. */
+/** Traces a value to the modules and atoms that name a child or a supervisor. A result of `which_children` gives `all`. */
 const names = defineFlow<string>('names of children', {
   from(file, e) {
     if (e.kind !== 'call') return (e.kind === 'alias' || e.kind === 'atom') && constantOf(file, e);

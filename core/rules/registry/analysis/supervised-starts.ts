@@ -1,4 +1,4 @@
-/** Who starts a process that has a cluster-wide name: every node, or a supervisor on demand. */
+/** Determines how a process with a cluster-wide name is started: on every node, or on demand. */
 
 import { roleOf } from '../../../analysis/sources/file-role';
 import { described, perModule } from '../../../analysis/summaries/descriptions';
@@ -29,19 +29,19 @@ function isWrapped(project: ProjectFacts, place: ChildPlace, hops = 3): boolean 
   return above.length > 0 && above.every((each) => isWrapped(project, each, hops - 1));
 }
 
-/** Where a child is only the template of a `:simple_one_for_one` supervisor, which starts none at boot. */
+/** Returns the offsets of child specs that are templates of a `:simple_one_for_one` supervisor, and so are not started at boot. */
 export const templatesIn = (file: FileFacts): readonly number[] =>
   callsTo(file, supervising)
     .filter(({ args }) => constantOf(file, optionsIn(file, args[1]).get('strategy')) === ':simple_one_for_one')
     .flatMap(({ args: [children] }) => (children ? ingredientsOf(file, children).map(({ range }) => range.start) : []));
 
-/** Where children are listed with an argument that is the same on every node. */
+/** Returns the offsets of child specs whose argument is the same on every node. */
 export const givenTheSameIn = (file: FileFacts) =>
   childrenIn(file)
     .flatMap(({ range }) => exprsAt(file, range))
     .flatMap((e) => (e.kind === 'tuple' && e.items[1] && isSharedName(file, e.items[1]) === 'same' ? e.range.start : []));
 
-/** How many children with a cluster-wide name share a supervisor with one of these. */
+/** Counts the children with a cluster-wide name under the supervisors of `places`. */
 export function singletonsBeside(file: FileFacts, places: readonly ChildPlace[], project: ProjectFacts | undefined): number {
   const isBeside = (other: ChildPlace) => places.some(({ supervisor }) => supervisor === other.supervisor);
   return [...(project?.children ?? [])].filter(
@@ -49,7 +49,7 @@ export function singletonsBeside(file: FileFacts, places: readonly ChildPlace[],
   ).length;
 }
 
-/** The place where a supervisor starts the process on demand, and would start it again when it is stopped for having the name of another. */
+/** Finds an on-demand start of the module whose supervisor would restart the process after it loses a name conflict. */
 export function onDemand(
   file: FileFacts,
   module: string,
@@ -60,12 +60,13 @@ export function onDemand(
   const code = codeAround(file, project);
   const { restart, trapsExits, takesConflict } = described(file, code, module, serversIn) ?? {};
   const started = startedOnDemand(code).filter((child) => child.module === module);
-  // Horde only tells a process that traps exits: it goes on, or stops for a reason after which only a permanent one is started again.
+  // If the process traps exits, Horde's conflict signal is only a message. The process keeps running, or stops with a reason that restarts
+  // only a permanent child.
   const isTold = registry !== ':global' && trapsExits;
   return started.find((child) => {
     const mode = child.restart ?? restart;
     if (mode === 'temporary' || (isTold && (mode === 'transient' || !takesConflict))) return false;
-    // Without Horde, a name that is made for each process is started once, by the node that made it.
+    // Without Horde, a generated per-process name is started only once, unless the code itself expects a duplicate.
     return child.isTakenOver || shared === 'same' || code.gatherIn(child.path, expectingIn).some((range) => contains(range, child.range));
   });
 }
@@ -79,7 +80,9 @@ export const serversIn = (file: FileFacts) =>
     passesName: startsWithGivenName(file, module).length > 0,
   }));
 
-/** The function clauses that expect that somebody else may have started a process, or whose callers do. */
+/**
+ * Returns the ranges of clauses that expect the process to be running already (a lookup or `:already_started`), and of their local callees.
+ */
 function expectingIn(file: FileFacts): readonly Range[] {
   const signs = file.exprs.filter((e) => isAtom(e, 'already_started') || (e.kind === 'call' && lookupOf(file, e)));
   const clauses = [...new Set(signs.flatMap((e) => functionClauseOf(file, e) ?? []))];
@@ -87,7 +90,7 @@ function expectingIn(file: FileFacts): readonly Range[] {
   return [...clauses, ...called].map(({ clause }) => clause.range);
 }
 
-/** The results of `start_link` that start a process with the name that it is given. */
+/** Returns the tail calls of `start_link/1` that pass on a name supplied by the caller. */
 export const startsWithGivenName = (file: FileFacts, module: ModuleDef): readonly Call[] =>
   resultsOfFunction(findFunction(module, 'start_link', 1)).filter((e): e is Call => e.kind === 'call' && isGivenName(file, e));
 

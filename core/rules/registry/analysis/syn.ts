@@ -1,4 +1,4 @@
-/** How `:syn` resolves the conflict of two processes with one name. */
+/** Analyses `:syn` conflict resolvers, which choose between two processes with the same name. */
 
 import { bindingOf } from '../../../analysis/values/bindings';
 import {
@@ -14,23 +14,22 @@ import { type FileFacts, type FunctionClause, type FunctionDef, findFunction, fu
 import { type Call, callsBelow, conditionOf, type Expr } from '../../../elixir/ir';
 import { servers } from '../../../libraries/functions';
 
-/** The functions of the file that resolve conflicts. */
 export function conflictResolvers(file: FileFacts): readonly FunctionDef[] {
   return file.modules.flatMap((module) => findFunction(module, 'resolve_registry_conflict', 4) ?? []);
 }
 
-/** A call that ends a process, and whether what it raises is caught or ends another process. */
+/** A call that stops a process. `contained` means that it is inside a `catch` or a closure, so its failure need not crash the resolver. */
 export interface Ending {
   readonly call: Call;
   readonly contained: boolean;
 }
 
-/** Functions that end a process and raise where there is none any more; `exit/2` only sends a signal. */
+/** Matches functions that stop a process and raise if it is already gone. `exit/2` only sends a signal. */
 const stops = new RegExp(String.raw`^(?:${servers.join('|')}|(?:Dynamic)?Supervisor|Agent|:gen_statem|:proc_lib)\.stop$|^:sys\.terminate$`);
 
 export const raisesWhenGone = (call: Call): boolean => stops.test(`${call.module}.${call.name}`);
 
-/** Calls that end a process on every node that runs the clause: no condition around them asks for a node, here or in functions of the module. */
+/** Returns the process-stopping calls, in the clause or its local callees, that are under no `node` condition and so run on both nodes. */
 export function endingsOnEveryNode(file: FileFacts, { clause }: FunctionClause): readonly Ending[] {
   const open = exprsRunBy(file, [clause], (e) => asksForNode(e) || e.kind === 'fn' || (e.kind === 'try' && e.catch.length > 0));
   const calls = exprsRunBy(file, [clause], asksForNode).filter((e) => e.kind === 'call');
@@ -43,7 +42,7 @@ function asksForNode(e: Expr): boolean {
   return asked !== undefined && callsBelow(asked).some((part) => part.name === 'node');
 }
 
-/** All that decides which process the clause answers: what the answer is made of and the conditions around it, also in functions of the module. */
+/** Returns every expression that affects which pid the clause returns: its inputs and enclosing conditions, also in local callees. */
 export function decidingOf(file: FileFacts, clause: FunctionClause): ReadonlySet<Expr> {
   return reachedFrom(resultsOf(clause.clause.body), (at) => {
     const clauses = at.kind === 'fn' ? at.clauses : clausesCalledBy(file, at);
@@ -52,7 +51,7 @@ export function decidingOf(file: FileFacts, clause: FunctionClause): ReadonlySet
   });
 }
 
-/** What the clause can answer, followed through variables and their branches to expressions of the function itself. */
+/** Returns the clause's possible results, resolving variables and branches within the clause. */
 export function answersOf(file: FileFacts, clause: FunctionClause): ReadonlySet<Expr> {
   return reachedFrom(resultsOf(clause.clause.body), (at) => {
     const source = bindingOf(file, at)?.source;
@@ -60,15 +59,15 @@ export function answersOf(file: FileFacts, clause: FunctionClause): ReadonlySet<
   });
 }
 
-/** The conditions that decide whether this expression is the answer. */
+/** Returns the conditions that decide whether `e` becomes the result. */
 function conditionsOf(file: FileFacts, e: Expr): readonly Expr[] {
   return [...branchesAround(file, e)].flatMap(({ branch, within }): readonly Expr[] => {
     const [first, ...others] = resultsOf(branch);
-    // Where every branch ends alike, the condition decides something else.
+    // If all branches have the same result, the condition does not affect it.
     if (first && others.length > 0 && others.every((other) => sameValue(file, first, other))) return [];
     if (branch.kind === 'if') return [branch.condition];
     if (branch.kind === 'case') return [branch.subject, ...(within.kind === 'clause' && within.guard ? [within.guard] : [])];
-    // Of a `cond`, that the conditions before it were false decides as well.
+    // In a `cond`, the other conditions matter too: the earlier ones must be false.
     if (branch.kind === 'cond') return branch.clauses.flatMap((c) => c.patterns);
     return [];
   });

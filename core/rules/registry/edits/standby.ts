@@ -1,4 +1,4 @@
-/** What `start_link` of a cluster-wide singleton returns when another node has the name. */
+/** Edits that make a singleton's `start_link` start a standby task when another node holds the name. */
 
 import { alreadyStarted } from '../../../analysis/solver/outcomes';
 import { perModule } from '../../../analysis/summaries/descriptions';
@@ -19,8 +19,9 @@ import { startsWithGivenName } from '../analysis/supervised-starts';
 type Edits = readonly (TextEdit | undefined)[];
 
 /**
- * Gives the supervisor a task that exits after the other process, so that it calls `start_link` again. Only a permanent child is restarted.
- * `result` is what `start_link` returns for a taken name today: the start itself, or the end of a clause.
+ * Suggests returning a task that exits when the other process does, so that the supervisor calls `start_link` again. Requires a permanent
+ * child.
+ * `result` is what `start_link` now returns for a taken name: the start call itself, or a clause's last expression.
  */
 export function standbySuggestions(file: FileFacts, module: ModuleDef, start: Call, result: Expr, singletons = 1): readonly Suggestion[] {
   if ((restartOf(module) ?? 'permanent') !== 'permanent') return [];
@@ -37,7 +38,7 @@ export function standbySuggestions(file: FileFacts, module: ModuleDef, start: Ca
       end
     end`;
   const edits = whenTaken(file, start, result, (pid) => `Task.start_link(fn -> ${name}(${pid}) end)`);
-  // A supervisor gives up after three restarts, and a node that goes down takes all its singletons with it.
+  // By default a supervisor gives up after three restarts, and a node that goes down takes all its singletons with it.
   const limit = singletons > 3 ? ` Raise the supervisor’s \`max_restarts\` above ${singletons}.` : '';
   const caveat = `Use it only if a supervisor starts this process on several nodes.${limit}`;
   return suggestTemplate(
@@ -60,7 +61,7 @@ function whenTaken(file: FileFacts, start: Call, result: Expr, codeFor: (pid: st
   )[0];
   if (!pid) return [holder.kind === 'case' ? addCaseClause(file, holder, added, holder.clauses.indexOf(clause)) : undefined];
   if (pid.kind !== 'variable') return [undefined];
-  // A link to the other process would tie the supervisor itself to it.
+  // Remove `Process.link` calls: `start_link` runs in the supervisor, which would be linked to the other process.
   const statements = clause.body.kind === 'block' ? clause.body.body : [];
   const links = statements.filter((e) => e !== result && /^(?:true = )?Process\.link\(/.test(textOf(file, e.range)));
   const name = pid.name.startsWith('_') ? freshName(file, start, 'owner') : pid.name;
@@ -70,7 +71,7 @@ function whenTaken(file: FileFacts, start: Call, result: Expr, codeFor: (pid: st
   return [...renamed, ...links.map((link) => removeStatement(file, link)), replace(result.range, codeFor(name))];
 }
 
-/** The start is returned as it is, or its success is matched by `case`, `=` or `with`. */
+/** Adds `clause` for a start whose result is returned directly, or matched by `case`, `=` or `with`. */
 function aroundStart(file: FileFacts, start: Call, clause: string): TextEdit | undefined {
   const parent = parentOf(file, start);
   if (parent?.kind === 'case') return addCaseClause(file, parent, clause);
@@ -86,7 +87,7 @@ function aroundStart(file: FileFacts, start: Call, clause: string): TextEdit | u
   return replaceCode(file, rest.range, caseOn(file, start, [success, clause, 'other -> other']));
 }
 
-/** The suggestion for a `start_link` that passes on the name that it is given. */
+/** For each module whose `start_link` passes on a caller-supplied name, returns the standby suggestion. */
 export const standbyIn = (file: FileFacts) =>
   perModule(file, (module) => {
     const [start, other] = startsWithGivenName(file, module);

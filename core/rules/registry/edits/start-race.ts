@@ -15,7 +15,7 @@ import { contains } from '../../../text/positions';
 export interface Race {
   readonly lookup: Call;
   readonly start: Call;
-  /** Where the process gets its name, if not when it starts. */
+  /** The call that registers the process, if the start itself does not name it. */
   readonly registration: Call | undefined;
 }
 
@@ -24,7 +24,7 @@ export function startRaceSuggestions(file: FileFacts, race: Race): readonly Sugg
   return found.length > 0 ? found : underLock(file, race);
 }
 
-/** Whether code after the start makes a call that a caller who finds the process does not make. The loser of the race would repeat it. */
+/** Whether the code after the start makes a call that the "found" branch does not. The loser of the race would repeat that setup. */
 function setsUpProcess(file: FileFacts, { lookup, start }: Race, following: readonly Expr[]): boolean {
   const whenFound = branchesFor(file, lookup).flatMap(({ body }) => (contains(body.range, start.range) ? [] : callsBelow(body)));
   const isShared = (call: Call): boolean => whenFound.some((other) => textOf(file, other.range) === textOf(file, call.range));
@@ -78,7 +78,10 @@ function stopCodeFor(file: FileFacts, start: Call | undefined, pid: string): str
   return `DynamicSupervisor.terminate_child(${codeOf(file, supervisor.range)}, ${pid})`;
 }
 
-/** Only `:global` has registered a name on every node by the time that the lock is released. */
+/**
+ * Wraps the lookup and the start in a lock. Only for `:global`: other registries may not have replicated the name when the lock is
+ * released.
+ */
 function underLock(file: FileFacts, { lookup, start }: Race): readonly Suggestion[] {
   const name = textOf(file, lookup.callee) === ':global.whereis_name' ? lookup.args[0] : undefined;
   const section = sectionOf(file, [lookup, start]);

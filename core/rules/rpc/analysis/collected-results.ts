@@ -1,4 +1,6 @@
-/** Follows the result of a remote call through lists, tuples, accumulators and the functions of its file, to a use that takes it for a value. */
+/**
+ * Follows a remote call's result through lists, tuples, accumulators and local functions, to a use that assumes that the call succeeded.
+ */
 
 import { type Holder, traceForward, type Use } from '../../../analysis/values/flow/forward';
 import { each, type Part as Held, type Selectors } from '../../../analysis/values/flow/parts';
@@ -8,7 +10,7 @@ import { type Call, calledName, type Expr, isAtom, isEnumeration } from '../../.
 export interface Misuse {
   readonly effect: 'raises' | 'is truthy' | 'is the largest';
   readonly by: Expr;
-  /** The last call that is given the results as a collection, and how that holds them. */
+  /** The last call that receives the results as a collection. `layers` is the path from an item to the result inside it. */
   readonly over?: { readonly call: Call; readonly layers: Selectors } | undefined;
 }
 
@@ -18,7 +20,10 @@ const adding = /^(?:Enum\.(?:sum|product|concat|join)|:lists\.(?:sum|append))$/;
 /** Whether a function names `:badrpc`. */
 export const namesBadrpc = onceFor((about: Part | FileFacts, file: FileFacts) => exprsIn(file, about).some((e) => isAtom(e, 'badrpc')));
 
-/** `takesApart` says whether an expression raises for a tuple as its operand. Any use that is not known may tell a failure from a result. */
+/**
+ * Finds a use that mishandles `{:badrpc, _}`. `takesApart` tests whether an expression raises on a tuple operand. Returns undefined if any
+ * use is unknown, since that one may check for failure.
+ */
 export function misuseOf(file: FileFacts, results: readonly Expr[], takesApart: (by: Expr) => boolean): Misuse | undefined {
   const isChecking = (e: Expr) => namesBadrpc(functionClauseOf(file, e) ?? file, file);
   const to = (_: FileFacts, use: Use): Misuse['effect'] | readonly Held[] | undefined => {
@@ -41,7 +46,7 @@ export function misuseOf(file: FileFacts, results: readonly Expr[], takesApart: 
 const isRescued = (file: FileFacts, e: Expr): boolean =>
   [...ancestorsOf(file, e)].some((above) => above.kind === 'try' && above.rescue.length + above.catch.length > 0);
 
-/** What a call does with a failure that is an item of its argument, or the result of its function. */
+/** Returns how the call treats a failure that is an item of its argument or the result of its callback. */
 function effectOf(file: FileFacts, call: Call, path: Selectors): Misuse['effect'] | readonly Held[] | undefined {
   const [name, fun] = [calledName(call), call.args.at(-1)];
   if (path.join() === 'result') {

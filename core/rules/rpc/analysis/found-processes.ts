@@ -1,4 +1,4 @@
-/** Processes that may be on any node: those that are found in the whole cluster, and those that a process was told of. */
+/** Traces pids that may be remote: those from cluster-wide lookups, and those received in messages. */
 
 import { defineFlow } from '../../../analysis/solver/flow';
 import { type Flow, parameterAt, traceBack } from '../../../analysis/values/flow/backward';
@@ -9,7 +9,10 @@ import { type Call, calledName, type Expr, isAtom } from '../../../elixir/ir';
 import { libraryFunctions } from '../../../libraries/functions';
 import { lookupOf, tellsNodesApart } from '../../../project/usage/cluster-names';
 
-/** What is found is the module that searches. A function that asks where a process is hands on only what its callers can use. */
+/**
+ * Traces a pid back to a cluster-wide lookup, and gives the lookup's module. Stops at functions that check a pid's node, which are assumed
+ * to pass on only usable pids.
+ */
 export const foundProcesses = defineFlow<string>('processes of any node', {
   crosses: ['result', 'caller', 'argument'],
   stopAt: (file, e) => functionClauseOf(file, e) !== undefined && tellsNodesApart(file, e),
@@ -21,11 +24,13 @@ export const foundProcesses = defineFlow<string>('processes of any node', {
 function isSearch(file: FileFacts, call: Call): boolean {
   const { does, remoteWith, remotePids } = libraryFunctions.get(calledName(call)) ?? {};
   if (remoteWith ? call.args.some((arg) => isAtom(arg, remoteWith)) : does === 'finds processes') return true;
-  // `Process.get(:"$callers")` is who started a task, also on another node.
+  // `Process.get(:"$callers")` lists the processes that started a task, which may be remote.
   return remotePids || lookupOf(file, call) !== undefined || (calledName(call) === 'Process.get' && isAtom(call.args[0], '$callers'));
 }
 
-/** A part of what `handle_call`, `handle_cast` or `handle_info` is given; not of what the runtime itself tells. */
+/**
+ * Traces a value back to part of a message for `handle_call`, `handle_cast` or `handle_info`. Excludes runtime messages such as `:DOWN`.
+ */
 const messages: Flow<true> = {
   from(file, e, path) {
     const { owner, index = 0 } = parameterAt(file, e) ?? {};
@@ -34,5 +39,5 @@ const messages: Flow<true> = {
   },
 };
 
-/** Whether the value is taken from a message that its process received, now or when it was put into the state or a table of ETS. */
+/** Whether the value comes from a received message, directly or through the state or an ETS table. */
 export const isSentProcess = (file: FileFacts, e: Expr): boolean => traceBack(file, messages, [[e, []]]).sources.length > 0;

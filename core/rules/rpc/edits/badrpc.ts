@@ -24,7 +24,7 @@ const failureHead = (call: Call, reason: string): string =>
 
 const logOf = (reason: string): string => `Logger.error("Remote call failed: #{inspect(${reason})}")`;
 
-/** `build` puts the clause for the failure in its place. */
+/** Builds the "Handle {:badrpc, reason}" suggestion. `build` returns the edit that inserts the new clause. */
 function handling(file: FileFacts, call: Call, failure: Failure | undefined, build: (clause: string) => TextEdit | undefined) {
   const reason = freshName(file, call, 'reason');
   if (!failure) return [];
@@ -38,7 +38,7 @@ function handling(file: FileFacts, call: Call, failure: Failure | undefined, bui
   );
 }
 
-/** Where the function returns no errors, a failed call gets the result of the clause for a miss. */
+/** Suggests a `{:badrpc, _}` clause for a `case`. If the function has no error result, reuses that of the "not found" clause. */
 export function badrpcClauseSuggestions(file: FileFacts, call: Call, branching: Case, project?: ProjectFacts): readonly Suggestion[] {
   const reason = freshName(file, call, 'reason');
   const miss = branching.clauses.find(({ patterns }) => /^(?:error|nil|undefined|not_found)$/.test(atomOrTagOf(patterns[0]) ?? ''));
@@ -52,11 +52,11 @@ export function badrpcClauseSuggestions(file: FileFacts, call: Call, branching: 
   return handling(file, call, failure, (clause) => addCaseClause(file, branching, clause, open < 0 ? undefined : open));
 }
 
-/** For a result that is used without a `case`: the rest of the block runs only after a success. */
+/** Suggests wrapping the call in a `case`, so that the rest of the block runs only on success. */
 export function checkedCallSuggestions(file: FileFacts, call: Call, project: ProjectFacts | undefined): readonly Suggestion[] {
   const [statement, reason] = [statementOf(file, call), freshName(file, call, 'reason')];
   if (!runsFirst(file, call, statement)) return [];
-  // A final `:ok = call` asserts what the code behind the loop relies on, so that node is not skipped.
+  // A final `:ok = call` is an assertion that the code after the loop relies on, so a failed node must not be skipped.
   const isAssertion =
     statement.kind === 'match' && !hasPart(statement.pattern, 'variable') && statementsAfter(file, statement).length === 0;
   const skipped = isAssertion ? undefined : skippedNodeOf(file, call, statement, reason, project);
@@ -78,7 +78,7 @@ export function checkedCallSuggestions(file: FileFacts, call: Call, project: Pro
   );
 }
 
-/** Whether the name of the remote function says that it returns a boolean. */
+/** Whether the remote function is named like a predicate: `ready?` or `is_ready`. */
 export const isPredicate = ({ args }: Call): boolean => args.some((arg) => arg.kind === 'atom' && /\?$|^is_/.test(arg.value));
 
 /** Makes a failed call of a predicate count as `false`. */
@@ -92,13 +92,13 @@ export function comparedWithTrue(file: FileFacts, call: Call): readonly TextEdit
   return isTight || isPiped ? [insertAt(start, '('), insertAt(end, ' == true)')] : [insertAt(end, ' == true')];
 }
 
-/** For a result that is tested for truth. */
+/** Returns suggestions for a result that is tested for truthiness. */
 export const truthSuggestions = (file: FileFacts, call: Call): readonly Suggestion[] =>
   isPredicate(call)
     ? suggestFix('Compare with true', ...comparedWithTrue(file, call))
     : fallbackSuggestions(file, call, needsBoolean(file, call) ? 'false' : 'nil');
 
-/** `and`, `or` and `not` raise for `nil`, and so may the callers of a predicate. */
+/** Whether the fallback must be a boolean: `and`, `or` and `not` raise on `nil`, and so may a predicate's callers. */
 const needsBoolean = (file: FileFacts, call: Call): boolean =>
   functionClauseOf(file, call)?.def.name.endsWith('?') ||
   usesOfValue(file, call).some((use) => use.kind === 'operand' && 'operator' in use.by && ['and', 'or', 'not'].includes(use.by.operator));
@@ -134,14 +134,17 @@ export function skippedFailureSuggestions(file: FileFacts, call: Call, { over, b
   return suggestTemplate(leaveOut, passedThrough(file, over.call, 0, 'Enum.reject', `&match?(${pattern}, &1)`));
 }
 
-/** For a `use` of the results of `:rpc.multicall`. One that needs a result would crash without the failed ones too. */
+/**
+ * Suggests filtering failures out of `:rpc.multicall` results. Only for `sum`, `concat` and `join`: a use that needs at least one result
+ * could still crash.
+ */
 export function failedResultsSuggestions(file: FileFacts, use: Expr): readonly Suggestion[] {
   const by = parentOf(file, use);
   if (by?.kind !== 'call' || !/^(?:sum|concat|join)$/.test(by.name) || isInCapture(file, by)) return [];
   return suggestTemplate(leaveOut, passedThrough(file, by, 0, 'Enum.reject', '&match?({:badrpc, _}, &1)'));
 }
 
-/** For a `{:badrpc, _}` pattern on the result of `:erpc.call`. */
+/** Returns suggestions for a `{:badrpc, _}` pattern on the result of `:erpc.call`. */
 export function erpcSuggestions(file: FileFacts, call: Call, pattern: Expr): readonly Suggestion[] {
   const isCaught = runnersOf(file, call).some((runner) => runner === 'catch' || runner === 'rescue');
   const canSwitch = textOf(file, call.callee) === ':erpc.call' && call.args.length >= 4 && !isCaught;

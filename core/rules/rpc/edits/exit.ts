@@ -33,7 +33,7 @@ const tryCatch = (body: string, clauses: string): string => elixir`
     ${clauses}
   end`;
 
-/** For a call in a process that has to survive it. What depends on the reply moves into the `try`. */
+/** Suggests catching the call's exit, so that the caller survives. Code that depends on the reply moves into the `try`. */
 export function catchExitSuggestions(file: FileFacts, call: Call, project: ProjectFacts | undefined): readonly Suggestion[] {
   const statement = statementOf(file, call);
   const holder = parentOf(file, statement);
@@ -58,7 +58,7 @@ export function catchExitSuggestions(file: FileFacts, call: Call, project: Proje
 
 const exitPatterns: Readonly<Record<string, string>> = { noproc: ':noproc', nodedown: '{:nodedown, _node}', timeout: ':timeout' };
 
-/** Adds the missing clauses. A node that does not answer never gets the result of a missing process: that process may still be running. */
+/** Adds the missing `catch` clauses. An unresponsive node is never treated like `:noproc`, because the process may still be running. */
 export function missingExitSuggestions(
   file: FileFacts,
   attempt: Try,
@@ -95,13 +95,16 @@ export function rescueToCatchFix(file: FileFacts, { body, rescue }: Try): Fix | 
   const [clause, ...others] = rescue;
   const pattern = clause?.patterns[0];
   if (pattern?.kind !== 'variable' || others.length > 0) return undefined;
-  // The reason of an exit is no exception: only what hands it on can do with it.
+  // An exit reason is not an exception struct, so the fix is safe only if the variable is just passed on in a tuple.
   if (usesOfPattern(file, pattern).some((use) => parentOf(file, use)?.kind !== 'tuple')) return undefined;
   const keyword = rescueAsCatch(file, body, pattern);
   return keyword && { title: 'Replace rescue with catch :exit', edits: [keyword, insertAt(pattern.range.start, ':exit, ')] };
 }
 
-/** For a `rescue` that reads its variable. An exit reason is no exception: only `inspect` and a message carry over. */
+/**
+ * Suggests `catch :exit` for a `rescue` that uses its variable. An exit reason is not an exception, so the `rescue` is replaced only if the
+ * uses are tuples, `inspect` or `Exception.message`.
+ */
 export function rescueToCatchSuggestions(file: FileFacts, { body, rescue }: Try): readonly Suggestion[] {
   const [[first, other], last] = [rescue, rescue.at(-1)];
   const pattern = first?.patterns[0];
@@ -125,7 +128,7 @@ export function rescueToCatchSuggestions(file: FileFacts, { body, rescue }: Try)
   );
 }
 
-/** For a `stop` of a process that may be gone. Any other exit, such as a crash in `terminate/2`, stays one. */
+/** Suggests a `stop` wrapper that tolerates a process that is gone. Other exits, such as a crash in `terminate/2`, still propagate. */
 export function stopIfRunningSuggestions(file: FileFacts, call: Call): readonly Suggestion[] {
   const [pid, ...others] = call.args;
   if (!pid || call.applied) return [];

@@ -50,7 +50,7 @@ import type { TextEdit } from '../../../text/positions';
 /** `:erpc` was added in OTP 23. */
 export const hasErpc = (project: ProjectFacts | undefined): boolean => (project?.otp?.major ?? 23) >= 23;
 
-/** Whether the call can be taken out of its statement: it always runs, and needs nothing that the statement binds. */
+/** Whether the call can be hoisted out of its statement: it always runs, and needs nothing that the statement binds. */
 export function runsFirst(file: FileFacts, call: Expr, statement: Expr): boolean {
   const holder = parentOf(file, statement);
   const fn = holder?.kind === 'clause' ? parentOf(file, holder) : undefined;
@@ -72,8 +72,8 @@ export interface Failure {
 }
 
 /**
- * What takes the place of `statement` and of the rest of its block after a failure. A callback keeps its state and its timer, and another function
- * returns an error. Undefined where no such value is right for the callers.
+ * Returns the code to run instead of `statement` and the rest of its block after a failure. A callback keeps its state and timer; any other
+ * function returns an error. Undefined if no such result suits the callers.
  */
 export function failureOf(file: FileFacts, statement: Expr, reason: string, project?: ProjectFacts): Failure | undefined {
   const own = functionClauseOf(file, statement);
@@ -95,7 +95,10 @@ export function failureOf(file: FileFacts, statement: Expr, reason: string, proj
   return { ...returning(error), caveat: resultsOfFunction(def).some(takesError) ? undefined : 'Check that the callers handle the error.' };
 }
 
-/** The line that starts the next round of a poll, which must not be skipped. Empty without one; undefined if it cannot be repeated. */
+/**
+ * Returns the skipped line that restarts a polling timer, which must also run on failure. Empty if there is none; undefined if it cannot be
+ * copied.
+ */
 function timerIn(file: FileFacts, skipped: readonly Expr[]): string | undefined {
   if (callsTo(file, timers).length === 0) return '';
   const starts = skipped.flatMap(callsBelow).filter((call) => exprsRunBy(file, [call]).some((e) => timers.includes(calledName(e))));
@@ -104,7 +107,10 @@ function timerIn(file: FileFacts, skipped: readonly Expr[]): string | undefined 
   return other === undefined && starts.every(isFree) ? line : undefined;
 }
 
-/** Whether `{:error, reason}` fits what the function returns already, or it has no caller yet; and no caller in the file crashes on it. */
+/**
+ * Whether the function may return `{:error, reason}`: it already returns `:ok` or `:error` results or has no outside callers, and no caller
+ * in the file would crash.
+ */
 function mayReturnError(file: FileFacts, def: FunctionDef, project: ProjectFacts | undefined): boolean {
   const isTagged = resultsOfFunction(def).some((e) => /^(?:ok|error)$/.test(atomOrTagOf(e) ?? ''));
   const spec = new RegExp(String.raw`@spec ${def.name.replace('?', '\\?')}\b(?:(?!\n\s*(?:def|@))[\s\S])*`).exec(
@@ -123,7 +129,10 @@ function mayReturnError(file: FileFacts, def: FunctionDef, project: ProjectFacts
   return (isTagged || !isUsedByOthers) && localCallsOf(file, def).every((call) => usesOfValue(file, call).every(isHandled));
 }
 
-/** The same in a loop over the nodes, which goes on with the next one. Its results must be dropped, or go to callers that can take an error. */
+/**
+ * Like `failureOf`, but for a loop over nodes that continues with the next node. The loop's results must be unused, or go to callers that
+ * accept an error.
+ */
 export function skippedNodeOf(file: FileFacts, call: Call, statement: Expr, reason: string, project?: ProjectFacts): Failure | undefined {
   const holder = [...ancestorsOf(file, statement)].find(({ kind }) => kind !== 'block');
   const fn = holder?.kind === 'clause' ? parentOf(file, holder) : undefined;
@@ -138,14 +147,14 @@ export function skippedNodeOf(file: FileFacts, call: Call, statement: Expr, reas
     : undefined;
 }
 
-/** What a clause that is added to `branching` can return. Unlike `failureOf`, it skips nothing behind it. */
+/** Returns the failure result for a new clause of `branching`. Undefined if statements follow, since a clause cannot skip them. */
 export const failureIn = (file: FileFacts, branching: Expr, reason: string, project?: ProjectFacts): Failure | undefined =>
   isLastStatement(file, branching) ? failureOf(file, branching, reason, project) : undefined;
 
 /** Whether the clause returns `{:error, _}`, which shows that its callers accept one. */
 export const returnsError = ({ body }: Clause): boolean => resultsOf(body).some((e) => tagOf(e) === 'error');
 
-/** The constant that a clause returns, where it does nothing else but log. */
+/** Returns the clause's constant result, if it does nothing else but log. */
 export function constantResultOf(file: FileFacts, clause: Clause | undefined): string | undefined {
   const [result, other] = clause ? statementsOf(clause.body).filter((e) => !isLogging(e)) : [];
   if (!clause || other || (result && hasPart(result, 'variable', 'call', 'apply'))) return undefined;
@@ -156,7 +165,7 @@ export function constantResultOf(file: FileFacts, clause: Clause | undefined): s
 const continuesAfter = (file: FileFacts, e: Expr): boolean =>
   someWay(e, { ...inFile(file), stopAt: (site) => isFollowedByWork(file, site) }).answer === 'yes';
 
-/** Undefined where the value is returned. */
+/** Whether `e` is discarded and non-logging calls follow. Undefined if `e` is returned, so that the callers decide. */
 function isFollowedByWork(file: FileFacts, e: Expr): boolean | undefined {
   for (const [above, below] of stepsUpFrom(file, e)) {
     if (isStatement(file, below)) return statementsAfter(file, below).some((next) => callsBelow(next).some((part) => !isLogging(part)));

@@ -22,7 +22,7 @@ import { removeStatement } from '../../../lint/edits/statements';
 import type { Suggestion } from '../../../lint/rule';
 import { contains, indentationAt, type TextEdit } from '../../../text/positions';
 
-/** A public function that does the same. It takes `args` before the parameters of the anonymous function. */
+/** A public function equivalent to an anonymous one. It takes `args` first, then the anonymous function's parameters. */
 interface Named {
   readonly title: string;
   readonly module: string;
@@ -31,7 +31,10 @@ interface Named {
   readonly edits: readonly (TextEdit | undefined)[];
 }
 
-/** For a function that is an argument of `call`, or the first one of the `apply` that it runs. */
+/**
+ * Suggests replacing `sent` with module, function and arguments. `sent` is an argument of `call`, or the first argument of a remote
+ * `apply`.
+ */
 export function mfaSuggestions(file: FileFacts, call: Call, sent: Expr): readonly Suggestion[] {
   const named = namedFor(file, sent);
   // A new public function does not exist on the nodes that still run the previous release.
@@ -46,7 +49,7 @@ export function mfaSuggestions(file: FileFacts, call: Call, sent: Expr): readonl
   return suggestFix(named.title, spliceArguments(file, call, index, count, mfa, sent.range), ...named.edits);
 }
 
-/** For a query, which takes `{module, function, arguments}` and adds the state as the last argument. `:ra` 3 accepts nothing else. */
+/** Suggests a `{module, function, arguments}` query, which gets the state as its last argument. `:ra` 3 accepts no other form. */
 export function mfaTupleSuggestions(file: FileFacts, call: Call, query: Expr): readonly Suggestion[] {
   const named = namedFor(file, query);
   const tuple = named && `{${named.module}, :${named.name}, [${named.args.join(', ')}]}`;
@@ -57,7 +60,7 @@ function namedFor(file: FileFacts, sent: Expr): Named | undefined {
   const fn = definitionOf(file, sent);
   const named = fn.kind === 'capture' ? captured(file, fn) : fn.kind === 'fn' ? (forwarded(file, fn) ?? extracted(file, fn)) : undefined;
   if (!named || fn === sent) return named;
-  // A variable is replaced if the statement before binds it for this use alone.
+  // Replace a variable only if the previous statement binds it and this is its only use.
   const match = parentOf(file, fn);
   if (match?.kind !== 'match' || !isOnlyUse(file, sent)) return undefined;
   const [next] = statementsAfter(file, match);
@@ -73,7 +76,7 @@ function captured(file: FileFacts, fn: Capture): Named | undefined {
   return ownFunction(file, module && findFunction(module, fn.name, fn.arity), []);
 }
 
-/** A function of this module, which is made public if it is not. */
+/** Refers to a function of this module by name, with edits that make it public if needed. */
 function ownFunction(file: FileFacts, def: FunctionDef | undefined, args: readonly string[]): Named | undefined {
   if (def?.kind !== 'def' && def?.kind !== 'defp') return undefined;
   const named = { title: sendByName, module: '__MODULE__', name: def.name, args };
@@ -87,7 +90,7 @@ function ownFunction(file: FileFacts, def: FunctionDef | undefined, args: readon
   return { ...named, title: 'Make the function public and send it by name', edits };
 }
 
-/** `fn -> Store.put(key, value) end`, and `fn -> :ok end` as a ping. */
+/** Converts a closure that only makes one call, `fn -> Store.put(key, value) end`, or a ping, `fn -> :ok end`. */
 function forwarded(file: FileFacts, { clauses, range }: Fn): Named | undefined {
   const [clause, other] = clauses;
   if (!clause || other || clause.patterns.length > 0 || losesComment(file, range)) return undefined;
@@ -105,12 +108,12 @@ function forwarded(file: FileFacts, { clauses, range }: Fn): Named | undefined {
     : { title: sendByName, module, name: body.name, args, edits: [] };
 }
 
-/** Whether it has the same value on both nodes: it calls nothing. */
+/** Whether `e` contains no calls, and so has the same value on both nodes. */
 const isData = (e: Expr): boolean =>
   /^(?:atom|alias|integer|float|string|charlist|variable|attribute|tuple|list|pair|map|field|access)$/.test(e.kind) &&
   children(e).every(isData);
 
-/** The body as a new public function of the variables that it closes over. */
+/** Extracts the closure's body into a new public function that takes the captured variables as parameters. */
 function extracted(file: FileFacts, fn: Fn): Named | undefined {
   const [[clause, other], own] = [fn.clauses, functionClauseOf(file, fn)];
   if (!clause || other || clause.guard || !own || /^[ \t]*(?:import|alias|require) /m.test(textOf(file, own.clause.range)))

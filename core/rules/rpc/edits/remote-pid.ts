@@ -14,7 +14,10 @@ import { lookupOf } from '../../../project/usage/cluster-names';
 import { hasErpc } from './failure-flow';
 import { openTimeout } from './timeout';
 
-/** `reported` are the uses with a finding in the file. Those of the same function clause change together, since any of them raises. */
+/**
+ * Suggests running the call on `node(pid)`. `reported` lists the file's reported uses. Similar ones in the same clause are changed
+ * together, since any of them raises.
+ */
 export function onOwnNodeSuggestions(
   file: FileFacts,
   use: Call | Capture,
@@ -41,7 +44,7 @@ export function onOwnNodeSuggestions(
   const renamed = uses.map((each) => (each.kind === 'call' ? replace(each.callee, name) : replace(each.range, `&${name}/${arity}`)));
   const title = "Run the call on the process's node";
   if (isThere) return suggestFix(title, ...renamed);
-  // What the local function returns for a process that has exited.
+  // The result that the local function gives for a dead process.
   const dead = isInfo ? (use.module === 'Process' ? 'nil' : ':undefined') : 'false';
   const pid = use.kind === 'call' && use.args[0] ? definitionOf(file, use.args[0]) : undefined;
   const absent = pid?.kind === 'call' ? lookupOf(file, pid)?.absent : undefined;

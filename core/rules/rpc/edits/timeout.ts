@@ -1,4 +1,4 @@
-/** Adds a timeout to a remote call, and handles the failure that it brings where the code would mistake or lose it. */
+/** Adds a timeout to a remote call, and handles the new timeout failure where the code would misread or drop it. */
 
 import { exprsRunBy } from '../../../analysis/values/data-flow';
 import { isLogging } from '../../../analysis/values/logging';
@@ -21,7 +21,7 @@ import { contains, overlaps, type TextEdit } from '../../../text/positions';
 import { comparedWithTrue, isPredicate } from './badrpc';
 import { constantResultOf, failureIn, hasErpc, returnsError } from './failure-flow';
 
-/** The arguments without the options of `:erpc`. */
+/** Returns the call's arguments without the trailing timeout or options of `:erpc`. */
 const workOf = ({ module, args }: Call): readonly Expr[] => (module === ':erpc' && [3, 5].includes(args.length) ? args.slice(0, -1) : args);
 
 /** The name of the function that runs on the other node. */
@@ -40,7 +40,7 @@ function runsAnyFunction(call: Call): boolean {
   return call.name !== 'multi_call' && work.length > 2 && name?.kind !== 'atom' && last?.kind !== 'fn';
 }
 
-/** Whether a catch-all clause would take the error of a missing setting for a failed call. */
+/** Whether an enclosing catch-all would swallow the error from a missing timeout setting, as if the call had failed. */
 function swallowsErrors(file: FileFacts, call: Call): boolean {
   const catchesAll = ({ rescue, catch: caught }: Try): boolean =>
     rescue.some(({ patterns: [error] }) => error?.kind === 'variable') ||
@@ -59,13 +59,13 @@ export function finiteTimeoutSuggestions(file: FileFacts, call: Call, project: P
   return suggestTemplate({ title: 'Exit after a timeout', caveat: request }, replace(infinity.range, code));
 }
 
-/** `calls` run for one caller, which hangs as long as one of them has no timeout. */
+/** Suggests a timeout for all `calls` together: they share a caller, which can hang as long as one of them has none. */
 export function timeoutSuggestions(file: FileFacts, calls: readonly Call[], project: ProjectFacts | undefined): readonly Suggestion[] {
   if (calls.some((call) => runsAnyFunction(call) || swallowsErrors(file, call))) return [];
   const { code, request } = openTimeout(file, project);
   const each = calls.map((call) => boundedCall(file, call, code, project)[0]);
   if (!each.every((one) => one !== undefined)) return [];
-  // Several of them may need the same `require` or `catch` clause.
+  // Deduplicate the edits: several calls may add the same `require` or `catch` clause.
   const edits = [...new Map(each.flatMap(({ edits }) => edits).map((edit) => [JSON.stringify(edit), edit])).values()];
   const isApart = edits.every((edit) => edits.every((other) => other === edit || !overlaps(edit.range, other.range)));
   const caveat = [request, ...new Set(each.flatMap((one) => one.caveat ?? []))].join(' ');
@@ -108,7 +108,7 @@ function boundedCall(file: FileFacts, call: Call, timeout: string, project: Proj
   if (!branching || index === undefined)
     return checksLiveness(call) && !isReturned(file, call) ? [] : suggestTemplate({ title, caveat }, added);
 
-  // A slow node is as good as one that is down, except that its processes live.
+  // Treat a timeout like `:nodedown`, except in a liveness check: a slow node's processes are still alive.
   const whenDown = constantResultOf(file, clauseFor(branching, ['badrpc', 'nodedown']));
   const failure = failureIn(file, branching, ':timeout', project);
   const same = checksLiveness(call) ? (whenDown === 'false' ? 'true' : undefined) : whenDown;
@@ -145,7 +145,7 @@ function dropsFailures(file: FileFacts, call: Call): boolean {
 
 const namesAtom = (file: FileFacts, code: Expr, atom: string): boolean => exprsRunBy(file, [code]).some((e) => isAtom(e, atom));
 
-/** A clause for the error that `:erpc` raises, in a `catch` that handles other failures of the call but not this one. */
+/** Adds a clause for `{:erpc, :timeout}` to an enclosing `catch` that handles other failures but not this one. */
 function catchTimeout(file: FileFacts, call: Call): TextEdit | undefined {
   const around = enclosing(file, call, 'try', 'fn');
   const last =
@@ -170,12 +170,15 @@ function withTimeout(file: FileFacts, call: Call, timeout: string): TextEdit | u
   }
   if (call.name !== 'multi_call' || args.length > 2)
     return appendArgument(file, call, timeout, '')?.edits[0] ?? spliceArguments(file, call, args.length, 0, [timeout]);
-  // `multi_call/2` has no place for a timeout without the nodes.
+  // Only `multi_call/4` takes a timeout, so the node list must be added too.
   const all = ['[node() | Node.list()]', ...args.map((arg) => codeOf(file, arg.range)), timeout];
   return spliceArguments(file, call, 0, 2, all);
 }
 
-/** Where a clause for the timeout is needed: the others name only certain failures, or take a slow node for a dead process. */
+/**
+ * Returns where to insert a timeout clause. One is needed if the `case` matches only specific failures, or would treat a slow node as a
+ * dead process.
+ */
 function indexForTimeout({ clauses }: Case, isLiveness: boolean): number | undefined {
   const patterns = clauses.map(({ patterns: [pattern] }) => pattern);
   const reasons = patterns.flatMap((pattern) => (pattern?.kind === 'tuple' && namesTag(pattern, 'badrpc') ? pattern.items.slice(1) : []));
@@ -185,7 +188,10 @@ function indexForTimeout({ clauses }: Case, isLiveness: boolean): number | undef
   return reasons.length > 0 && reasons.every(({ kind }) => kind !== 'variable') ? first + 1 : undefined;
 }
 
-/** Edits that log the second element of `{replies, bad_nodes}` where it is dropped, with `edits` of the call itself; else none. */
+/**
+ * Returns edits that log the discarded `bad_nodes` of `{replies, bad_nodes}`, merged with `edits` to the call. Empty if `bad_nodes` is not
+ * discarded.
+ */
 export function logBadNodes(file: FileFacts, call: Call, edits: readonly TextEdit[] = []): readonly TextEdit[] {
   const [parent, module] = [parentOf(file, call), moduleOf(file, call)];
   const name = freshName(file, call, 'bad_nodes');

@@ -1,4 +1,4 @@
-/** The cookies of production that are written in the repository. */
+/** Finds production cookies that are hard-coded in the repository. */
 
 import { evaluate } from '../../../analysis/values/evaluation/evaluate';
 import { textOf } from '../../../analysis/values/evaluation/value';
@@ -13,14 +13,14 @@ import type { Place } from '../../../text/positions';
 
 export type Cookie = Place & { readonly value: string } & (
     | { readonly kind: 'call'; readonly file: FileFacts; readonly call: Call }
-    // In `releases:` of Mix, which `RELEASE_COOKIE` can still replace.
+    // Set under `releases:` in `mix.exs`, where `RELEASE_COOKIE` can still override it.
     | { readonly kind: 'release'; readonly file: FileFacts }
     | { readonly kind: 'manifest'; readonly setting: ProjectFacts['release'][number] }
   );
 
 export const cookieSetters = ['Node.set_cookie', ':erlang.set_cookie'];
 
-/** Settings of tests and of a developer's machine, and examples of settings. */
+/** Whether the file is for tests, is in a `dev/` directory, or is an example config. */
 export const isForTrying = (path: string): boolean =>
   environmentsOfPath(path) === 2 || /(?:^|\/)dev\/|(?:^|[/._-])(?:example|sample)[._-][^/]*\.exs$/.test(path);
 
@@ -31,18 +31,18 @@ export const cookiesInManifests = (project: ProjectFacts): readonly Cookie[] =>
     return range && isCookie && isWritten(value) && !isForTrial(path) ? { kind: 'manifest', path, range, value, setting } : [];
   });
 
-/** Whether the cookie itself stands there: not a variable or a template. */
+/** Whether the value is a literal cookie rather than a variable or a template. */
 const isWritten = (value: string): boolean => /^[\w.,:;!?@#%^&*()+=~/-]+$/.test(value) && value !== 'nocookie';
 
 export function cookiesInCode(file: FileFacts, project: ProjectFacts | undefined): readonly Cookie[] {
   const { path } = file;
   if (/(?:^|\/)mix\.exs$/.test(path)) {
     const mix = readMix(file);
-    // Unlike other releases, firmware boots without distribution.
+    // Unlike other releases, Nerves firmware boots without distribution.
     if (mix?.dependencies.some(({ name }) => name === 'nerves') && !(project && showsDistribution(project))) return [];
     return mix?.cookies.map((cookie) => ({ kind: 'release', ...cookie, path, file })) ?? [];
   }
-  // A script beside the system is run by hand, mostly to try something out.
+  // Skip scripts outside `config/`: they are run manually, mostly as experiments.
   if (path.endsWith('.exs') && !/(?:^|\/)config\//.test(path)) return [];
   return callsTo(file, cookieSetters).flatMap((call) => {
     const cookie = call.args.at(-1);
@@ -52,13 +52,13 @@ export function cookiesInCode(file: FileFacts, project: ProjectFacts | undefined
   });
 }
 
-/** Whether the project is seen to give its node a name, or to talk to others. */
+/** Whether the project names its node or shows signs of clustering. */
 function showsDistribution(project: ProjectFacts): boolean {
   if (project.hasSigns || project.release.some(({ name }) => name === '-name' || name === '-sname')) return true;
   return ['Node.start', ':net_kernel.start'].some((start) => project.code.callsTo(start).length > 0);
 }
 
-/** Where a value is written behind the word cookie, outside of comments: also as a default, in a script, or in a ConfigMap. */
+/** Returns where `value` follows the word "cookie" outside comments, including defaults, scripts and ConfigMaps. */
 export function mentionsOf(value: string, project: ProjectFacts): readonly Place[] {
   const literal = value.replace(/\W/g, '\\$&');
   const pattern = new RegExp(`#.*|cookie.{0,80}?(?:\\s+value:.{1,4})?(?<![a-z\\d_])(${literal})(?![\\w@-])`, 'gi');

@@ -1,4 +1,4 @@
-/** Whether a Gossip topology of production accepts any datagram. */
+/** Detects production Gossip topologies without a secret, which accept any datagram. */
 
 import { evaluate } from '../../../analysis/values/evaluation/evaluate';
 import { entriesOf, isNil, lookUp, textOf } from '../../../analysis/values/evaluation/value';
@@ -25,13 +25,13 @@ function lacksSecret(file: FileFacts, context: Context, topology: TopologyExpr):
   return !context.project || context.project.code.names(supervisor);
 }
 
-/** Whether something else than Mix's environment decides if the expression is reached. */
+/** Whether the expression is under a condition other than the Mix environment. */
 export const isConditional = (file: FileFacts, e: Expr): boolean =>
   [...stepsUpFrom(file, e)].some(
     ([parent, at]) => /^(?:if|case|cond)$/.test(parent.kind) && environmentsAt(file, at) === environmentsAt(file, parent),
   );
 
-/** Whether the file has another strategy to choose instead, which does not find nodes by datagrams: then this one is mostly for those who try it out. */
+/** Whether the file offers a non-Gossip production strategy as an alternative. Gossip is then usually only for trying the project out. */
 function hasAlternative(file: FileFacts, { options }: TopologyExpr): boolean {
   const listOf = (e: Expr): Expr | undefined => {
     const entry = parentOf(file, e);
@@ -51,7 +51,7 @@ function isCompleted({ project }: Context, name: string): boolean {
   return settingOf(project?.config ?? [], application, ['topologies', name, 'config', 'secret']) !== undefined;
 }
 
-/** Whether a file that is read later in production says anew what this topology is: then that is looked at. */
+/** Whether a config file that production loads later redefines this topology. That definition is checked instead. */
 function isReplaced({ project }: Context, file: FileFacts, name: string): boolean {
   const isLater = (path: string): boolean => /(?:^|\/)config\/(?:runtime|releases|prod)\b/.test(path);
   return (

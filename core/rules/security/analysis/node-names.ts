@@ -1,4 +1,4 @@
-/** Whether encoded terms carry the name of a node: an atom that the receiver does not have yet, which `[:safe]` rejects. */
+/** Detects encoded terms that contain a node name. The receiver may not have that atom yet, so `[:safe]` would reject them. */
 
 import { defineFlow } from '../../../analysis/solver/flow';
 import type { Code } from '../../../analysis/summaries/project-code';
@@ -6,7 +6,7 @@ import { each } from '../../../analysis/values/flow/parts';
 import { callsTo, type FileFacts } from '../../../elixir/facts';
 import { type Call, calledName, children } from '../../../elixir/ir';
 
-/** A pid and a reference hold the name of their node. */
+/** Matches calls whose result contains a node name, as pids and references do. */
 const naming = /^(?:(?:Kernel|:erlang)\.(?:node|self|make_ref)|Node\.(?:self|list)|:erlang\.nodes)$/;
 
 const named = defineFlow<'name' | 'decoded'>('names of nodes and decoded terms', {
@@ -24,7 +24,7 @@ const encodesName = (file: FileFacts): readonly boolean[] => [
 
 const connecting = ['Node.connect', 'Node.ping', 'Node.monitor', ':net_kernel.connect_node', ':net_adm.ping', ':rpc.call', ':erpc.call'];
 
-/** The file uses what it decodes as a node, or the project encodes the name of one. */
+/** Whether the file uses a decoded term as a node, or the project encodes a node name. */
 export const exchangesNodeNames = (file: FileFacts, code: Code | undefined): boolean =>
   callsTo(file, connecting).some((call) => isGiven(file, call, 'decoded')) ||
   (code?.gather(['term_to_binary'], encodesName) ?? encodesName(file)).includes(true);

@@ -1,4 +1,4 @@
-/** Data that someone outside of the cluster has written: what arrives at sockets, in requests and from queues. */
+/** Taint analysis for data from outside the cluster: sockets, requests and queues. */
 
 import { defineFlow, type Source } from '../../../analysis/solver/flow';
 import type { Code } from '../../../analysis/summaries/project-code';
@@ -31,13 +31,13 @@ const outside = defineFlow<Entry>('data from outside', {
     kind === 'operator' || /^(?:string|bitstring)$/.test(e.kind) ? each(children(e), []) : undefined,
 });
 
-/** Where the value comes from, if all of it or a part of it is data from outside; unverified data first. Without `code`, within the file. */
+/** Returns a source of outside data in the value, preferring unsigned data. Without `code`, searches only the file. */
 export function untrustedSource(file: FileFacts, e: Expr, code?: Code): Source<Entry> | undefined {
   const { sources } = outside.into(file, e, code);
   return sources.find(({ found }) => found !== 'signed') ?? sources[0];
 }
 
-/** Functions that answer the bytes for which a key vouches. */
+/** Matches functions that return data after verifying or decrypting it with a key. */
 const verifying = /(?:^|\.)Message(?:Verifier\.verify|Encryptor\.(?:verify_and_decrypt|decrypt))$/;
 
 const reads: Readonly<Record<string, Entry>> = {
@@ -49,14 +49,14 @@ const reads: Readonly<Record<string, Entry>> = {
   ...Object.fromEntries(functionsThat('reads request').map((name) => [name, 'request'])),
 };
 
-/** Functions whose value holds what is in their first argument. */
+/** Matches functions that propagate taint from their first argument to their result. */
 const transparent =
   /^(?:Base\.(?:url_)?decode\d+!?|:base64\.\w+|String\.(?:to_atom|to_existing_atom|trim\w*|slice|downcase|upcase|replace\w*|split|to_charlist)|Module\.concat|Module\.safe_concat|:zlib\.(?:uncompress|unzip|gunzip)|:erlang\.(?:iolist_to_binary|binary_to_atom|binary_to_existing_atom|list_to_atom|list_to_existing_atom)|:binary\.part|IO\.iodata_to_binary|URI\.decode\w*|Kernel\.(?:binary_part|to_string|to_charlist)|List\.to_atom|Enum\.(?:map|join))$/;
 
 /** Fields of a connection that hold what the client sent. */
 const requestFields = /^(?:params|body_params|query_params|path_params|cookies|req_cookies|query_string|req_headers|path_info)$/;
 
-/** `<<131, 90, data::binary>>`: the code chooses the type of the term that the data becomes. */
+/** Matches `<<131, 90, data::binary>>`, where the code itself sets the type of the decoded term. */
 const fixesTermType = (e: Expr): boolean =>
   e.kind === 'bitstring' && e.items[0]?.kind === 'integer' && e.items[0].value === 131 && e.items[1]?.kind === 'integer';
 
@@ -65,17 +65,19 @@ const hasSignedCookies = onceFor((file: FileFacts) =>
   callsTo(file, cookieReads).some(({ args }) => keywordValue(args[1], 'signed') ?? keywordValue(args[1], 'encrypted')),
 );
 
-/** Data of a message that a socket or a queue's client sends: `{:tcp, socket, data}`, `{:basic_deliver, payload, meta}`. */
+/**
+ * Returns the source kind if the path selects the payload of a message such as `{:tcp, socket, data}` or `{:basic_deliver, payload, meta}`.
+ */
 function entryOfMessage([part = '']: Selectors): Entry | undefined {
   const [index, size, tag = ''] = part.split(/[/:]/);
   if (tag === 'basic_deliver') return index === '1' ? 'queue' : undefined;
-  // What stands before the data is the socket, the sender's address, its port.
+  // The payload is the last element, after the socket and any sender address and port.
   return /^(?:tcp|udp|ssl|sctp|quic)$/.test(tag) && Number(size) > 2 && Number(index) === Number(size) - 1 ? 'socket' : undefined;
 }
 
 const entries = new Map(libraries.flatMap(({ inputs = {} }) => Object.entries(inputs)));
 
-/** Where the parameter is what a web server, a channel or a queue hands over. */
+/** Returns the source kind if the parameter holds input from a web server, a channel or a queue. */
 function entryOf({ def, clause }: FunctionClause, index: number, path: Selectors): Entry | undefined {
   const key = path[0]?.startsWith('.') ? path[0].slice(1) : undefined;
   const entry = entries.get(def.callback ?? '');
@@ -83,7 +85,7 @@ function entryOf({ def, clause }: FunctionClause, index: number, path: Selectors
   if (index === 0 && def.arity === 2 && def.name === 'handle_info') return entryOfMessage(path);
   if (index === 0 && def.arity === 2 && /^(?:websocket_handle|handle_in)$/.test(def.name)) return 'socket';
   if (key !== undefined && requestFields.test(key) && behaviourTaking(clause.patterns[index])) return 'request';
-  // An action of a controller: `def show(conn, %{"id" => id})`. The second argument of a plug is its options.
+  // Match a controller action, `def show(conn, %{"id" => id})`, but not a plug's `call/2`, whose second argument is its options.
   const [first] = clause.patterns;
   if (def.arity !== 2 || index !== 1 || first?.kind !== 'variable' || !/^_?conn$/.test(first.name) || def.kind !== 'def') return undefined;
   return def.module.uses.some(({ module }) => /Web$|Controller/.test(module)) && def.name !== 'call' ? 'request' : undefined;

@@ -1,4 +1,4 @@
-/** The template that reads a hard-coded cookie from the environment. */
+/** A suggestion that replaces a hard-coded cookie with an environment variable. */
 
 import { evaluate } from '../../../analysis/values/evaluation/evaluate';
 import { namesThisNode } from '../../../analysis/values/known-functions';
@@ -16,13 +16,13 @@ import { type Cookie, cookiesInCode, cookiesInManifests, isForTrying, mentionsOf
 type Edits = readonly (TextEdit | undefined)[];
 
 /**
- * Nodes with different cookies reject each other, so one edit replaces the cookie wherever it is written. There is none if it would miss
- * a place, or if another project of the repository may be in the cluster. `beside` are the cookies of the same Elixir file.
+ * Replaces all occurrences of the cookie at once, because nodes with different cookies reject each other. Not offered if one would be
+ * missed, or if another project in the repository may share the cluster. `beside` lists the cookies in the same Elixir file.
  */
 export function withoutCookie(cookie: Cookie, beside: readonly Cookie[], project: ProjectFacts | undefined): readonly Suggestion[] {
   if (project?.neighbours.some((mix) => /cookie|cluster|releases/.test(mix))) return [];
   const paths = project?.code.filesWith([/cookie/i, cookie.value]).map(({ path }) => path) ?? [];
-  // Reading the text makes the cache depend on all of each file.
+  // `textOf` is called so that the cached result depends on each file's whole text.
   const files = paths.flatMap((path) => (path !== cookie.path && project?.textOf(path) && project.sources.at(path)?.facts()) || []);
   const inCode = files.flatMap((file) => (isForTrying(file.path) ? [] : cookiesInCode(file, project)));
   const all = [cookie, ...beside, ...inCode, ...(project ? cookiesInManifests(project) : [])].filter(({ value }) => value === cookie.value);
@@ -45,7 +45,7 @@ function editsAt(cookie: Cookie, variable: string, project: ProjectFacts | undef
   return [cookie.kind === 'manifest' && project ? inManifest(project, cookie.setting, cookie.range) : undefined];
 }
 
-/** For `Node.set_cookie`: replaces the literal, wherever it is written. */
+/** Replaces the literal passed to `Node.set_cookie`, following variables and attributes to its definition. */
 function inCall(file: FileFacts, call: Call, variable: string): Edits {
   const atom = evaluate(file, call.args.at(-1) ?? call);
   const [text] = atom.expr.kind === 'call' && atom.expr.module === 'String' && atom.expr.name === 'to_atom' ? atom.expr.args : [];
@@ -57,7 +57,7 @@ function inCall(file: FileFacts, call: Call, variable: string): Edits {
     const isEvaluated = functionClauseOf(file, literal) === undefined ? !moduleOf(file, literal)?.name : isInBody(file, literal);
     return [isEvaluated ? replace(literal.range, code) : undefined];
   }
-  // An attribute would read the variable at compile time.
+  // Inline the module attribute, which would otherwise read the environment variable at compile time.
   const reads = readsOf(file, write.name, write);
   const edits = reads.map((e) => (isInBody(file, e) ? replace(e.range, code) : undefined));
   return [removeLines(file.text, write.range), ...edits];
@@ -66,7 +66,7 @@ function inCall(file: FileFacts, call: Call, variable: string): Edits {
 const readsOf = (file: FileFacts, name: string, near: Expr): readonly Expr[] =>
   file.exprs.filter((e) => e.kind === 'attribute' && e.name === name && moduleOf(file, e) === moduleOf(file, near));
 
-/** Whether a function evaluates the expression: it is not in a pattern or guard, where no call may stand. */
+/** Whether the expression is in a function body, and not in a pattern or guard, where calls are not allowed. */
 function isInBody(file: FileFacts, e: Expr): boolean {
   for (const [parent, at] of stepsUpFrom(file, e)) {
     if (parent.kind === 'clause' ? parent.body !== at : (parent.kind === 'match' || parent.kind === 'arrow') && parent.value !== at)

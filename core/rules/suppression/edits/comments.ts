@@ -1,4 +1,4 @@
-/** Corrects and removes the comments that turn rules off. */
+/** Edits that correct or remove suppression comments. */
 
 import type { Fix, SuppressedRule, Suppression } from '../../../lint/rule';
 import type { Range } from '../../../text/positions';
@@ -7,7 +7,7 @@ export function replaceBy(range: Range, newText: string): Fix {
   return { title: `Replace with ${newText}`, safety: 'unsafe', edits: [{ range, newText }] };
 }
 
-/** Takes out the rule's name; the whole comment when none of its rules turns anything off. */
+/** Removes the rule's id from the comment, or the whole comment if none of its rules suppresses anything. */
 export function removal(text: string, suppression: Suppression, rule: SuppressedRule): Fix {
   if (suppression.rules.every(({ effect, nearest }) => effect === 'unused' || (effect === 'unknown rule' && nearest === undefined))) {
     return { title: 'Remove this suppression', edits: [{ range: wholeComment(text, suppression.range), newText: '' }] };
@@ -21,7 +21,7 @@ export function removal(text: string, suppression: Suppression, rule: Suppressed
   return { title: 'Remove this rule from the suppression', edits: [{ range, newText: '' }] };
 }
 
-/** The comment with the white space before it, and with its line when nothing else stands there. */
+/** Returns the comment's range including surrounding spaces, or its whole line if nothing else is on it. */
 export function wholeComment(text: string, { start, end }: Range): Range {
   let before = start;
   while (text[before - 1] === ' ' || text[before - 1] === '\t') before--;

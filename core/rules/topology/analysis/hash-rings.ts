@@ -8,19 +8,19 @@ import { type FileFacts, type ModuleDef, moduleOf, onceFor, parentOf } from '../
 import { type Call, type Expr, keywordValue } from '../../../elixir/ir';
 import { doesAny } from '../../../libraries/functions';
 
-/** A ring, or a node or nodes of it, is given to the call. */
+/** A call that adds one or more nodes to a hash ring. */
 export interface RingFilling {
   readonly call: Call;
-  /** The list of nodes, or one node of it. */
+  /** A list of nodes, or a single node. */
   readonly nodes: Expr;
-  /** What is filled; undefined where the call makes the ring. */
+  /** The ring that receives the nodes. Undefined if the call creates it. */
   readonly ring?: Expr | undefined;
 }
 
 const adds = /^(?:add_node|add_nodes|set_nodes)$/;
 const makes = /^(?:new|make|start_link)$/;
 
-/** Whether the module is a hash ring: libring's, `ex_hash_ring`'s, `:hash_ring`, or one of the project that is called so. */
+/** Whether the module is a hash ring: from `libring` or `ex_hash_ring`, `:hash_ring`, or any module whose name ends in `Ring`. */
 function isRingModule(module: string | undefined): boolean {
   return module !== undefined && /(?:^|[.a-z])Ring(?:\.Managed)?$|^:hash_ring$/.test(module);
 }
@@ -32,14 +32,14 @@ export function ringFillingsOf(file: FileFacts): readonly RingFilling[] {
     if (e.kind !== 'call' || !isRingModule(e.module) || e.local) continue;
     const [first, second] = e.args;
     if (adds.test(e.name) && first && second) found.push({ call: e, nodes: second, ring: first });
-    // A ring of `libring` that follows the nodes by itself knows this one.
+    // Skip a `libring` ring with `monitor_nodes`, which adds the local node itself.
     else if (makes.test(e.name) && first && !e.args.some((arg) => keywordValue(arg, 'monitor_nodes')))
       found.push(...e.args.map((arg) => ({ call: e, nodes: keywordValue(arg, 'nodes') ?? arg })));
   }
   return found;
 }
 
-/** The call that names the other nodes, where certainly all of them and not this one are put into the ring. */
+/** Returns the `Node.list`-like call behind `nodes`, if `nodes` certainly covers all other nodes but not this one. */
 export function othersIn(file: FileFacts, nodes: Expr): Call | undefined {
   const origins = originsOf(file, nodes);
   const [first, ...more] = origins;
@@ -52,17 +52,17 @@ function namesOthers({ at }: Extract<Origin, { kind: 'nodes' }>): boolean {
   return nodeStatesOf(at).every((state) => state === 'visible' || state === 'connected');
 }
 
-/** Whether it is each of the nodes in turn, and not one that was chosen or that is left after others. */
+/** Whether `node` is a loop variable over the whole, unfiltered `list`. */
 function isEachOf(file: FileFacts, node: Expr, list: Call): boolean {
   const source = bindingOf(file, node)?.source;
   return source?.from === 'element' && source.path.length === 0 && definitionOf(file, source.expr) === list;
 }
 
-/** Whether the ring is certainly made in this function, empty. */
+/** Whether the ring is certainly created in this function, with no initial nodes. */
 export function isEmptyRing(file: FileFacts, ring: Expr): boolean {
   const source = bindingOf(file, ring)?.source;
   if (source?.from === 'accumulator') return source.path.length === 0 && isEmptyRing(file, source.initial);
-  // Also the second of `{:ok, ring} = start_link(…)`.
+  // `callBehind` also resolves `ring` in `{:ok, ring} = start_link(…)`.
   const behind = callBehind(file, ring);
   const made = behind && isRingModule(behind.module) ? behind : definitionOf(file, ring);
   if (made?.kind !== 'call' || !isRingModule(made.module)) return false;
@@ -71,13 +71,13 @@ export function isEmptyRing(file: FileFacts, ring: Expr): boolean {
   return makes.test(made.name) && made.args.every((arg) => isSetting(arg));
 }
 
-/** A number, a name, or options without nodes. */
+/** Whether a constructor argument is only a setting: a number, a name, or options without `nodes:`. */
 function isSetting(e: Expr): boolean {
   if (e.kind === 'list') return keywordValue(e, 'nodes') === undefined && e.items.every((item) => item.kind === 'pair');
   return e.kind === 'integer' || e.kind === 'atom' || e.kind === 'alias';
 }
 
-/** Whether the module names this node for another purpose than to compare it: it may well be put into the ring there. */
+/** Whether the module uses `node()` outside an equality test. It may then add this node to the ring there. */
 export function mentionsThisNode(file: FileFacts, module: ModuleDef | undefined): boolean {
   return mentioning(file).has(module);
 }

@@ -1,4 +1,4 @@
-/** Values that hold the result of `Node.list/0` as it was when they were built. */
+/** Finds values that hold a snapshot of `Node.list/0`. */
 
 import { argumentsFor } from '../../../analysis/calls/value-composition';
 import { defineFlow } from '../../../analysis/solver/flow';
@@ -16,7 +16,10 @@ export const nodeListFunctions: readonly string[] = ['Node.list', ':erlang.nodes
 const isNodeList = (e: Expr): boolean =>
   e.kind === 'call' && nodeListFunctions.includes(calledName(e)) && !e.args.some((arg) => isAtom(arg, 'this'));
 
-/** Follows what is evaluated for a value: no closures, fallbacks, stores, or lists that other nodes are added to. */
+/**
+ * Traces a value to the node lists that are read when it is built. Skips closures, fallbacks, stores, and lists to which other nodes are
+ * added.
+ */
 const eagerReads = defineFlow('node lists that are read at once', {
   limit: 200,
   crosses: ['result'],
@@ -39,7 +42,7 @@ export function nodeListReadFor(code: Code, file: FileFacts, value: Expr): Call 
   return read?.kind === 'call' ? read : undefined;
 }
 
-/** The value of the option in which the child accepts a function that lists the nodes. */
+/** Returns the child spec's option that may hold a function for listing nodes, if the child has one. */
 export function lazyOptionOf(child: string, spec: Expr): Expr | undefined {
   return child === mnesiaCache.child && spec.kind === 'tuple' ? keywordValue(spec.items[1], mnesiaCache.option) : undefined;
 }

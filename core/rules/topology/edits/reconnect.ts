@@ -1,4 +1,4 @@
-/** Gives a libcluster topology the interval at which it connects again. */
+/** Edits that add a reconnect interval to a libcluster topology. */
 
 import { definitionOf } from '../../../analysis/values/data-flow';
 import { evaluate } from '../../../analysis/values/evaluation/evaluate';

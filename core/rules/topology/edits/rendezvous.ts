@@ -10,7 +10,7 @@ import type { TextEdit } from '../../../text/positions';
 export function rendezvousEdits(file: FileFacts, pick: Call, list: Expr, key: Expr, lacksSelf: boolean): readonly TextEdit[] {
   const keyCode = codeOf(file, key.range);
   if (functionClauseOf(file, key) !== functionClauseOf(file, pick) || pick.applied) return [];
-  // Captures do not nest.
+  // Elixir does not allow nested `&` captures, so use `fn` inside one.
   const isCaptured = keyCode.includes('&') || isInCapture(file, pick);
   const node = freshName(file, pick, 'candidate');
   const score = isCaptured ? `fn ${node} -> :erlang.phash2({${keyCode}, ${node}}) end` : `&:erlang.phash2({${keyCode}, &1})`;

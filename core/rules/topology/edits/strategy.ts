@@ -23,7 +23,7 @@ export function connectAllSuggestions(file: FileFacts, nodes: Expr): readonly Su
   return [];
 }
 
-/** Repeats the timer in the clause for the failure, unless it is stored, or needs what the failed step returns. */
+/** Copies the timer call into the failure clause, unless its result is stored or it uses the failed step's result. */
 export function rescheduleSuggestions(file: FileFacts, timer: Call, failed: Clause): readonly Suggestion[] {
   const branch = parentOf(file, failed);
   const first = statementsOf(failed.body)[0];
