@@ -1,4 +1,4 @@
-/** What the callers of edited code do around it. */
+/** Inspects the callers of the code that a candidate edits: whether they update rows or have a transaction open. */
 
 import { callersOfFunction, keyOf, stepAt, summaryAround } from '../analysis/calls/call-graph';
 import { byFunction, sitesLeadingTo } from '../analysis/solver/ways';
@@ -18,7 +18,10 @@ export const callsOf = (scene: Scene, home: FileFacts, def: FunctionDef): readon
 
 const opens = (name: string): boolean => /(?:^repo|Repo)\.transact|^Ecto\.Multi\./.test(name) || isOwnTransaction(lastPart(name));
 
-/** Whether several functions call the one around `e`, and each goes on to update a row. A lock there serves them all, and delays no reader. */
+/**
+ * Whether the function that contains `e` has several callers, and each updates a row afterwards. A lock in that function then protects all
+ * of them, and delays no read-only caller.
+ */
 export function servesOnlyWriters({ project: { code } }: Scene, file: FileFacts, e: Expr): boolean {
   const own = summaryAround(file, e);
   const sites = own ? callersOfFunction(code, own) : [];

@@ -1,6 +1,6 @@
 /** The edits that `netsplit race --fix` tries in the lab. Types only. */
 
-/** A `suggestion` is one of `check`. */
+/** `suggestion` means that the edit comes from a lint rule. */
 export type CureKind = 'row-lock' | 'conditional-update' | 'unique-index' | 'transaction' | 'suggestion';
 
 export interface CandidateFile {
@@ -16,16 +16,16 @@ export interface Candidate {
   readonly title: string;
   /** What to check before merging, as sentences. */
   readonly caveats: readonly string[];
-  /** How it can break a single call, as a sentence in lower case. Such an edit is shown, and never applied. */
+  /** How the edit can break a call even without a race, as a lower-case sentence. If set, the edit is shown but never applied. */
   readonly harm?: string | undefined;
   readonly files: readonly CandidateFile[];
-  /** The same with a weaker lock, to try if this one deadlocks. */
+  /** The same edit with a weaker lock, to try if this one deadlocks. */
   readonly afterDeadlock?: Candidate;
 }
 
 export interface Cures {
   /** In the order in which to try them. Each has passed the gate. */
   readonly candidates: readonly Candidate[];
-  /** For when none is proven. */
+  /** The advice to show if no candidate is proven. */
   readonly remedy: string;
 }

@@ -1,4 +1,7 @@
-/** Makes an update apply only while the column that was decided on has the value that was read. It needs no transaction. */
+/**
+ * Builds optimistic-locking candidates: the update applies only if the checked column still has the value that was read. This needs no
+ * transaction.
+ */
 import { definitionOf } from '../analysis/values/data-flow';
 import { codeOf, elixir, spliceArguments } from '../lint/edits/code';
 import { passedThrough } from '../lint/edits/pipes';
@@ -18,7 +21,7 @@ interface Conditional {
   readonly write: Write;
   readonly table: string;
   readonly column: string;
-  /** Callers fare as under a lock, which would need a new transaction. */
+  /** Whether callers get the same outcomes as with a row lock, which would need a new transaction. */
   readonly equalsLock: boolean;
 }
 
@@ -44,7 +47,7 @@ export function conditionalUpdates(scene: Scene, failures: readonly Evidence[]):
   ];
 }
 
-/** For the first table that allows it in each call that reads and then updates it. */
+/** Finds the first table for which every call that reads and then updates it can use a conditional update. Returns those updates. */
 function conditionalsFor(scene: Scene, evidence: Evidence): readonly Conditional[] {
   const traces = evidence.calls.map((call) => traceOf(scene, evidence, call));
   const updated = evidence.calls.flatMap(({ steps }) => steps.flatMap(({ does, tables }) => (does === 'update' ? tables.slice(0, 1) : [])));
@@ -67,10 +70,10 @@ function conditionalOf(trace: Trace, table: string, update: SeenStep): Condition
     .flatMap(({ argument, conditions = [] }) => [...(argument?.fields ?? []), ...conditions.map(({ column }) => column)]);
   const isUsed = (column: string) => asked.includes(column) || path.some((link) => mentionsOf(link, (name) => name === column).length > 0);
   const used = Object.entries(trace.evidence.tables[table]?.changed ?? {}).filter(([column]) => isUsed(column));
-  // Of two changes of an amount, it would refuse one although both can succeed.
+  // Skip amount columns: the condition would reject one of two concurrent changes although both can succeed.
   const [column] = ['other', 'time'].flatMap((wanted) => used.filter(([, each]) => each === wanted))[0] ?? [];
   const { file, clause } = write.link;
-  // The filter takes its value from the struct, so it would never match one that code has set there.
+  // The filter takes its value from the struct. If the code has changed that field in memory, the filter would never match.
   for (let e = write.call.args[write.index]; e && column; e = e.kind === 'call' ? e.args[0] : undefined) {
     e = definitionOf(file, e);
     if (isSetInMemory(trace.scene.project.code, [[e, file]], (field) => field === column)) return undefined;

@@ -1,4 +1,4 @@
-/** What two calls contend for, and the rows whose lock would put them in order. It reads the evidence alone. */
+/** Works out which rows two racing calls contend for, and which row lock would serialize them. Uses only the evidence, not the source. */
 import type { Condition, Evidence, SeenCall, SeenStep } from '../text/race-evidence';
 
 export const isWrite = ({ does }: SeenStep): boolean => does === 'insert' || does === 'update' || does === 'delete';
@@ -18,7 +18,7 @@ export function staleReadsOf(call: SeenCall, evidence: Evidence): readonly SeenS
   return call.steps.filter((step) => isRead(step) && isOvertaken(step) && stepsAfter(step, call).some(isWrite));
 }
 
-/** Those of both calls, the blamed one first. */
+/** Returns the stale reads of both calls, starting with the one blamed for the failure. */
 export function allStaleReads(evidence: Evidence): readonly { readonly call: SeenCall; readonly read: SeenStep }[] {
   return evidence.calls
     .flatMap((call) => staleReadsOf(call, evidence).map((read) => ({ call, read })))
@@ -37,30 +37,33 @@ export const isByKey = (read: SeenStep, { tables }: Evidence): boolean =>
   read.argument !== undefined ||
   keyConditionsOf(read).some(({ table, column }) => table === read.tables[0] && tables[table]?.key === column);
 
-/** In place of a table: no row stands for what the calls contend for, so it takes an advisory lock. */
+/** A placeholder table name for when there is no row to lock, so an advisory lock is needed. */
 export const noTable = '';
 
-/** The tables in which one row may stand for what the calls contend for, the likeliest first. */
+/** Returns the tables in which locking one row may serialize the calls, the likeliest first. */
 export function lockTargetsOf(evidence: Evidence): readonly string[] {
   const targets = allStaleReads(evidence).map(({ call, read }, at) => {
     const [table = ''] = read.tables;
     const writes = otherThan(call, evidence).steps.filter((step) => writesTo(step, table));
     const isOnlyInserted = writes.length > 0 && writes.every(({ does }) => does === 'insert');
-    // A call that has its row and asks about the table again asks about the row's siblings.
+    // If the call also loads a row of this table by key, its other queries on the table are about that row's siblings.
     const hasRow = call.steps.some((step) => step.tables[0] === table && isRead(step) && isByKey(step, evidence));
     const parents = parentsOf(read, evidence);
     if (isOnlyInserted || (hasRow && !isByKey(read, evidence)))
       return [...parents, ...(parents.length === 0 && at === 0 ? [noTable] : []), ...(isOnlyInserted ? [] : [table])];
-    // Where the parent's own row is stale too, its lock cures both.
+    // If the parent row is read stale too, locking the parent protects both reads.
     const isWhole = (parent: string) =>
       !isByKey(read, evidence) && staleReadsOf(call, evidence).some((step) => step.tables[0] === parent && isByKey(step, evidence));
-    // The parent in any other read, such as its tenant, would put far more calls in order than race.
+    // Only the first read adds all its parents. Locking a parent from another read, such as the tenant, would serialize too many calls.
     return [...parents.filter(isWhole), table, ...(at === 0 ? parents : [])];
   });
   return [...new Set(targets.flat())];
 }
 
-/** One row before a list of them, and a customer instead of its organisation. A parent in which the two new rows differ orders nothing. */
+/**
+ * Returns the parent tables that a read filters on, single keys before lists of keys. Keeps only the nearest: a customer, not its
+ * organisation. Skips a foreign key in which the two inserted rows differ, since the calls would lock different parents.
+ */
 function parentsOf(read: SeenStep, evidence: Evidence): readonly string[] {
   const { tables } = evidence;
   const shared = keyConditionsOf(read).filter(({ table, column }) => tables[table]?.twins?.columns.includes(column) ?? true);
@@ -77,13 +80,16 @@ function parentsOf(read: SeenStep, evidence: Evidence): readonly string[] {
 const insertsChild = ({ does, tables: [child = ''] }: SeenStep, table: string, { tables }: Evidence): boolean =>
   does === 'insert' && Object.values(tables[child]?.references ?? {}).includes(table);
 
-/** Before it reads the row, its transaction has inserted one that refers to it. Two such calls would deadlock on `FOR UPDATE`. */
+/** Whether the call inserts a child row in a transaction before it reads `table`. Two such calls would deadlock on `FOR UPDATE`. */
 export function sharesKeyFirst(call: SeenCall, table: string, evidence: Evidence): boolean {
   const read = call.steps.findIndex((step) => isRead(step) && !step.argument && step.tables[0] === table);
   return call.steps.slice(0, Math.max(0, read)).some((step) => step.isInTransaction && insertsChild(step, table, evidence));
 }
 
-/** The call only adds a child to the row that the other deletes, and that insert waits for the other's lock. */
+/**
+ * Whether the call only inserts a child of the row that the other call deletes. The foreign key makes that insert wait for the other call's
+ * lock.
+ */
 export const waitsByForeignKey = (call: SeenCall, table: string, evidence: Evidence): boolean =>
   call.steps.some((step) => insertsChild(step, table, evidence)) &&
   !call.steps.some((step) => writesTo(step, table)) &&

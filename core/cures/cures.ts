@@ -1,4 +1,4 @@
-/** From the evidence of a finding's failures to the edits that may fix it. Start here. */
+/** Builds candidate edits from the evidence of a race's failures. This is the entry point of the folder. */
 import type { Refusal } from '../lint/gate/change';
 import { type OfferContext, offerOf } from '../lint/suggestion';
 import { overlaps } from '../text/positions';
@@ -13,10 +13,10 @@ import type { Scene } from './scene';
 import { filesOf } from './suggested';
 import { uniqueIndexes } from './unique-index';
 
-/** Each costs the lab a compilation and a race. */
+/** Each candidate costs the lab one compilation and one race. */
 const mostCandidates = 4;
 
-/** `failures` has the worst first. */
+/** Returns the candidates that pass the gate, in the order to try them. `failures` must start with the worst. */
 export function candidatesOf(
   scene: Scene,
   failures: readonly Evidence[],
@@ -37,7 +37,10 @@ export function candidatesOf(
   return [...candidates.values()];
 }
 
-/** A conditional update guards one row. Where the calls go on to change another, that needs its lock too. */
+/**
+ * Returns all drafts for the races. A conditional update protects only one row, so it is also combined with a lock on another row that the
+ * calls change.
+ */
 function draftsFor(scene: Scene, races: readonly Evidence[]): readonly Draft[] {
   const [locks, conditionals] = [rowLocks(scene, races), conditionalUpdates(scene, races)];
   const both = conditionals.flatMap((first) =>
@@ -59,11 +62,11 @@ function draftsFor(scene: Scene, races: readonly Evidence[]): readonly Draft[] {
   return [...uniqueIndexes(scene, races), ...locks, ...conditionals, ...both];
 }
 
-/** Two functions of a module may need the same directive or private function. */
+/** Removes duplicate edits: two functions of a module may need the same directive or private function. */
 const distinct = (edits: Draft['edits']): Draft['edits'] =>
   distinctBy(edits, ({ path, range, newText }) => JSON.stringify([path, range.start, range.end, newText]));
 
-/** A second `import … only:` of a module would replace the first. */
+/** Merges the imports of `from` and `lock`, because a second `import … only:` of a module would replace the first. */
 function withOneImport(edits: Draft['edits']): Draft['edits'] {
   const imports = (edit: FileEdit, macro: string) => edit.newText.includes(`only: [${macro}: 2]`);
   const hasOther = (edit: FileEdit, macro: string) =>

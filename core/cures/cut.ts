@@ -1,4 +1,6 @@
-/** Parts the statements that move into a transaction from the mail and broadcasts at their end, which wait for its commit. */
+/**
+ * Splits the statements that move into a transaction from their trailing side effects (mail, broadcasts), which must run after the commit.
+ */
 import { usesVariableBoundIn } from '../analysis/values/bindings';
 import { clausesOf, resultsOf } from '../analysis/values/data-flow';
 import { namesTag, variablesNaming } from '../analysis/values/pattern-matching';
@@ -15,7 +17,7 @@ interface Moved {
   readonly scene: Scene;
   readonly file: FileFacts;
   readonly statements: readonly Expr[];
-  /** What has to stay in the transaction, and the last of that. */
+  /** The expressions that must stay in the transaction. `write` is the last of them. */
   readonly operations: readonly Expr[];
   readonly write: Expr;
   acts(e: Expr): boolean;
@@ -24,11 +26,11 @@ interface Moved {
 export interface Cut {
   /** The last statement, or the part of it with which the transaction ends. */
   readonly value: Expr;
-  /** They take the effects out of the statements. */
+  /** Edits that remove the side effects from the statements. */
   readonly edits: readonly TextEdit[];
-  /** What the transaction's function returns. */
+  /** The kinds of value that the transaction's function can return. */
   readonly results: readonly Result[];
-  /** The code around the transaction's result. `name` is free for a variable. */
+  /** Returns the code that consumes the transaction's `result` and runs the side effects. `name` is an unused variable name. */
   around(result: string, name: string): string;
 }
 
@@ -64,7 +66,10 @@ export function cutOf(moved: Moved): Cut {
 const usesMoved = ({ file, statements }: Moved, parts: readonly Expr[], end: number): boolean =>
   parts.some((part) => usesVariableBoundIn(file, part, { start: spanOf(statements).start, end }));
 
-/** Of `… |> Repo.update() |> broadcast()`, and of a `case` on the write whose clauses have the effects, the part up to the write. */
+/**
+ * Returns the part of `e` before its side effects: `… |> Repo.update()` in `… |> Repo.update() |> broadcast()`, or the subject of a `case`
+ * whose clauses have the effects.
+ */
 function beforeEffects(moved: Moved, e: Expr, isStatement: boolean): Expr {
   const isCase = e.kind === 'case' && (isStatement || e.subject.range.start === e.range.start);
   const [input, ...others] = e.kind === 'call' && e.piped ? e.args : isCase ? [e.subject, ...e.clauses] : [];
@@ -72,7 +77,10 @@ function beforeEffects(moved: Moved, e: Expr, isStatement: boolean): Expr {
   return input.range.start === e.range.start ? beforeEffects(moved, input, false) : input;
 }
 
-/** The last stage of the one branch that succeeds, if it lets errors pass: it can then follow the transaction as a whole. */
+/**
+ * Returns the last pipe stage of the only successful branch, if it has a side effect and passes errors through unchanged. Such a stage can
+ * be moved after the transaction.
+ */
 function passingStage(moved: Moved, value: Expr): Call | undefined {
   const { scene, file, write, acts } = moved;
   const stage = resultsOf(value).find(({ range }) => contains(range, write.range));
@@ -89,7 +97,7 @@ function passingStage(moved: Moved, value: Expr): Call | undefined {
   return rest.length > 0 && passes ? stage : undefined;
 }
 
-/** The transaction tells which branch it took, and the caller runs the rest of that. */
+/** Makes the transaction return a marker for the branch that it took. The rest of that branch then runs after the commit. */
 function byMarkers(moved: Moved, results: readonly Result[]): Cut | undefined {
   const { scene, file, statements, operations, write, acts } = moved;
   const last = statements.at(-1) as Expr;

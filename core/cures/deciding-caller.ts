@@ -1,4 +1,4 @@
-/** A caller that the run did not race, and in which the fix belongs. */
+/** Detects that a fix belongs in a caller of the raced function, which the race itself did not run. */
 import { findIn } from '../analysis/calls/call-graph';
 import { bindingOf, usesOf } from '../analysis/values/bindings';
 import { type FileFacts, functionClauseOf, parentOf, stepsUpFrom } from '../elixir/facts';
@@ -13,8 +13,8 @@ import { entryOf, type Link, pathOf } from './paths';
 import type { Scene } from './scene';
 
 /**
- * It checks a row, commits a write, and then hands the row to the function that races. A lock in that function would leave the check stale, and
- * refuse the loser with its work half done.
+ * Finds a caller that checks a row, commits a write, and then passes the row to the raced function. A lock in the raced function would
+ * leave that check stale, and reject the losing call with its work half done.
  */
 export function decidingCallerOf(scene: Scene, failures: readonly Evidence[]): Link | undefined {
   const isRaced = ({ clause }: Link) =>

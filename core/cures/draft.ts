@@ -1,4 +1,4 @@
-/** A candidate before it is laid out and checked, and the private functions that it adds. */
+/** A draft is a candidate that has not yet been formatted or checked by the gate. This file also has helpers for building drafts. */
 import { type FileFacts, moduleOf, textOf } from '../elixir/facts';
 import type { Expr } from '../elixir/ir';
 import { addFunction } from '../lint/edits/definitions';
@@ -21,32 +21,32 @@ export interface Draft extends Omit<Candidate, 'files' | 'afterDeadlock'> {
   readonly cost: number;
 }
 
-/** How much less a reviewer wants an edit, or how much less likely it is to hold. */
+/** Penalties that rank drafts. A higher cost means that the edit is less welcome in review, or less likely to work. */
 export const costs = {
-  /** The unique index is the one cure that also binds code which the race did not run. */
+  /** A unique index is the only fix that also protects code which the race did not run. */
   index: 0,
-  /** A conditional update whose loser is refused in a serial order too. */
+  /** A conditional update, where the second call is rejected in a serial run too. */
   lockFree: 0.5,
   lock: 1,
-  /** An index refuses long values that a lock lets through. */
+  /** An index rejects very long values, which a lock would allow. */
   longValues: 2,
-  /** The loser gets an error that its callers have not seen before. */
+  /** A conditional update that gives the losing call an error which is new to its callers. */
   conditional: 2,
-  /** For each guess before it. */
+  /** Added once for each likelier choice of the table to lock. */
   laterGuess: 1.5,
-  /** One of the two calls is left as it is. */
+  /** Only one of the two calls is edited. */
   partial: 2,
-  /** One transaction holds all rounds of a loop. */
+  /** One transaction spans all iterations of a loop. */
   loop: 3,
   /** A call takes a lock that its foreign key may make needless. */
   needless: 0.5,
-  /** A mail or a broadcast comes to run before the commit. */
+  /** The edit makes a mail or a broadcast run before the commit. */
   movesEffect: 4,
 } as const;
 
 export const editsIn = ({ path }: FileFacts, edits: readonly TextEdit[]): readonly FileEdit[] => edits.map((edit) => ({ ...edit, path }));
 
-/** Of items with the same key, the last takes the place of the first. */
+/** Removes duplicates by key. Keeps the last item of each key, at the position of the first. */
 export function distinctBy<Item>(items: readonly Item[], keyOf: (item: Item) => unknown): readonly Item[] {
   return [...new Map(items.map((item) => [keyOf(item), item])).values()];
 }

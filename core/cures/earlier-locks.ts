@@ -1,4 +1,4 @@
-/** The locks that earlier edits have added. The evidence is from before those, so only the source shows them. */
+/** Detects locks that earlier fixes have added. The evidence was recorded before those fixes, so only the source shows them. */
 import { callsIn, exprsIn } from '../elixir/facts';
 import { descendants, type Expr, isAtom } from '../elixir/ir';
 import type { SeenStep } from '../text/race-evidence';
@@ -12,7 +12,10 @@ export function locksAlready(frame: Frame, table: string): boolean {
   return reloads.some(({ args }) => tableOfValue(frame, args[0]) === table);
 }
 
-/** Whether a row of the table is locked on the way to a read. The transaction that the run saw there, or that an edit has added, keeps that lock. */
+/**
+ * Whether `read` runs in a transaction that has locked a row of `table`. The transaction may have been seen in the run, or added by an edit
+ * since.
+ */
 export function readsUnderLock(trace: Trace, read: SeenStep, table: string): boolean {
   const { scene, pathTo } = trace;
   const isLock = (e: Expr) =>

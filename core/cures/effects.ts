@@ -1,4 +1,4 @@
-/** What no rollback undoes, and what others notice before a commit: mail, requests, broadcasts and cleared caches. */
+/** Finds transactions, and the side effects that a rollback cannot undo: mail, requests, broadcasts and cache invalidations. */
 import { libraryOf } from '../analysis/calls/call-graph';
 import { bodiesOf } from '../analysis/values/data-flow';
 import { ancestorsOf, type FileFacts, type FunctionDef, onceFor, parentOf } from '../elixir/facts';
@@ -24,7 +24,7 @@ export function transactionAround(file: FileFacts, e: Expr): { readonly call: Ca
 
 export const opensTransaction = (path: Path): boolean => path.some(({ file, call }) => transactionAround(file, call));
 
-/** If all operations run in one `Ecto.Multi`: the first of them. A lock in its step lasts until the commit. */
+/** Returns the first operation if all of them run in one `Ecto.Multi`. A lock taken in that step lasts until the commit. */
 export function firstInMulti(file: FileFacts, operations: readonly Expr[]): Expr | undefined {
   const isMulti = (e: Expr | undefined) => e?.kind === 'call' && e.module === 'Ecto.Multi';
   const inSteps = operations.filter((e) =>
@@ -61,7 +61,9 @@ function functionHasEffect(scene: Scene, { file, def }: Definition, hops: number
   return answer;
 }
 
-/** The calls of a function that led to an effect outside of any transaction in the run. A mock or a fake shows only there. */
+/**
+ * Returns the frame's calls that caused a side effect outside any transaction during the run. Only the run reveals effects behind a mock.
+ */
 export function effectsSeenIn(frame: Frame): readonly Expr[] {
   const { call, pathTo } = frame.trace;
   const outside = call.steps.filter((step) => step.does === 'effect' && !opensTransaction(pathTo(step)));

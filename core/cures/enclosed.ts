@@ -1,4 +1,7 @@
-/** The writes and waits that an edit puts into a transaction or under a lock. It compares texts, so it works for any candidate. */
+/**
+ * Finds the writes and blocking calls that an edit puts into a transaction or under a lock. It compares the source before and after, so it
+ * works for any candidate.
+ */
 import { libraryOf } from '../analysis/calls/call-graph';
 import { definitionOf, precedes, reachedFrom, resultsOf } from '../analysis/values/data-flow';
 import { variablesNaming } from '../analysis/values/pattern-matching';
@@ -18,18 +21,24 @@ export interface Site {
   readonly e: Expr;
 }
 
-/** `acting` may write or wait. `aborting` may fail although the code goes on. `undoing` may raise after a write. `slow` may time out. */
+/**
+ * The newly enclosed expressions, by risk:
+ * - `acting`: may write or block.
+ * - `aborting`: may fail and abort the transaction, although the code continues.
+ * - `undoing`: may raise after a write, which rolls it back.
+ * - `slow`: may make the transaction time out.
+ */
 export type Enclosed = Readonly<Record<'acting' | 'aborting' | 'undoing' | 'slow', readonly Site[]>>;
 
 const waiting = /^(?:Task|Agent|GenServer|File|Port|:gen_\w+|:global|:e?rpc|:poolboy)\.|\.(?:receive|sleep|cmd|shell|apply|hash_pwd_salt)$/;
 const leaving = /^(?:sends|sends mail|asks another system|tells all nodes|clears cache|another process|calls a server)$/;
-/** A dependency that has no entry in `libraries`, such as PaperTrail, is out of sight. Only the function's name is left. */
+/** Recognizes a write by the function's name, which is all we know of a dependency without an entry in `libraries`, such as PaperTrail. */
 const writing = /^(?!Map|List|Keyword|Kernel|undefined|Ecto\.(?:Changeset|Query)|:ets).*\.(?:insert|update|delete|create|destroy|query)/;
 
 const codeAt = (file: FileFacts, e: Expr): string => textOf(file, e.range).replace(/\s/g, '');
 const clausesIn = (file: FileFacts | undefined): readonly FunctionClause[] => [...new Set(file?.owners.values())];
 
-/** `former` is the project without the edit. The sites are in the edited texts. */
+/** `former` is the project before the edit, and `scene` after it. The returned sites are in the edited files. */
 export function enclosedBy(former: Scene, files: readonly CandidateFile[], scene: Scene): Enclosed {
   const homes = new Map<Expr, FileFacts>();
   const fileOf = (e: Expr) => homes.get(e) as FileFacts;
@@ -50,7 +59,7 @@ export function enclosedBy(former: Scene, files: readonly CandidateFile[], scene
   const changed = files.flatMap(({ path }) => changedIn(fileAt(former, path), fileAt(scene, path)));
   const around = changed.flatMap(({ file, clause }) => within(file, clause));
   const [moved, held] = [changed.flatMap((each) => each.moved), changed.flatMap((each) => each.held)];
-  // A write that had a transaction of its own behaves as before, but a wait there is now under the lock.
+  // Skip code that already had its own transaction: its writes behave as before. Its blocking calls still count, through `held`.
   const fresh = [...reachedFrom(moved, (e) => runBy(e).filter((part) => !transactionAround(fileOf(part), part)))];
   const acting = [...fresh.filter((e) => leadsTo([e], writes)), ...[...reachedFrom(held, runBy)].filter((e) => leadsTo([e], waits))];
 
@@ -138,7 +147,7 @@ function errorBranchesOf(scene: Scene, file: FileFacts, call: Call) {
   return named.length > 0 ? named : branches.filter(({ pattern }) => tagsOf(pattern).length === 0);
 }
 
-/** The result is unused, only tested, or one of a loop's, which then goes on with its next round. */
+/** Whether the call's result is unused, only tested, or returned from a loop body, so that an error does not stop the code. */
 function dropsResult(file: FileFacts, call: Call): boolean {
   const [round, loop] = [...ancestorsOf(file, call)].filter((e) => e.kind === 'fn' || e.kind === 'for' || e.kind === 'call');
   if (round?.kind === 'call' && /^(?:match\?|elem)$/.test(round.name)) return true;

@@ -1,4 +1,4 @@
-/** Where a call has to lock a row, and how it gets at that row. */
+/** Decides in which function a racing call must lock a row, and how that function identifies the row. */
 
 import { type Binding, bindingAt, bindingOf, bindingsUsedIn, usesOf } from '../analysis/values/bindings';
 import { ingredientsOf, onlyCallOf, precedes } from '../analysis/values/data-flow';
@@ -34,12 +34,12 @@ import {
 import { definitionCalled, isOnReplica, schemaNamed, schemaOfTable } from './scene';
 
 export type Lock =
-  /** Clause heads decide on these parameters, so they are reloaded before the clauses. */
+  /** Clause heads match on the parameters at `indexes`, so those rows are reloaded with a lock before the clauses run. */
   | { readonly by: 'heads'; readonly indexes: readonly number[] }
   | { readonly by: 'reload'; readonly rows: readonly Binding[] }
-  /** The query that reads the row takes the lock. It may stand in a function that this one calls. */
+  /** The query that reads the row takes the lock. The query may be in a callee. */
   | { readonly by: 'read'; readonly file: FileFacts; readonly read: Call }
-  /** The row is locked before what is read under it. `narrowing` are the other foreign keys by which the call finds it. */
+  /** A new query locks the row by key, before the reads that it protects. `narrowing` are further foreign keys that the call filters on. */
   | {
       readonly by: 'key';
       readonly column: string;
@@ -47,16 +47,16 @@ export type Lock =
       readonly isList: boolean;
       readonly narrowing: readonly { readonly column: string; readonly key: Key }[];
     }
-  /** A function that this one calls takes the lock, in another guard. */
+  /** A callee takes the lock, and has its own `Guard`. */
   | { readonly by: 'callee' }
-  /** No row stands for what is read. */
+  /** An advisory lock, for when there is no row to lock. */
   | { readonly by: 'name'; readonly table: string; readonly key: Key | undefined };
 
-/** The function that takes the lock, on the way to the write. */
+/** A planned lock, and the function on the call path to the write that takes it. */
 export interface Guard extends Frame {
   readonly table: string;
   readonly lock: Lock;
-  /** What has to run under the lock, in that function. */
+  /** The expressions of that function that must run under the lock. */
   readonly operations: readonly Expr[];
   /** Every caller of that function has a transaction open. */
   readonly isInTransaction: boolean;
@@ -66,8 +66,8 @@ export interface Guard extends Frame {
 }
 
 /**
- * One guard for each place at which the call acts on what it has read; undefined for a place where none can be built. `isWide`: the lock also
- * covers the stale reads that do not lead to the table.
+ * Plans a guard for each place where the call writes after a stale read. An entry is undefined if no guard can be built there. With
+ * `isWide`, the lock also covers stale reads that are unrelated to `table`.
  */
 export function guardsOf(trace: Trace, table: string, isWide: boolean): readonly (Guard | undefined)[] {
   const { call, other, staleReads: stale, evidence, pathTo } = trace;
@@ -78,7 +78,7 @@ export function guardsOf(trace: Trace, table: string, isWide: boolean): readonly
   const first = stale.find(isTied) ?? stale[0];
   const later = first ? stepsAfter(first, call) : [];
   const own = call.steps.filter((step) => writesTo(step, table) && step.does !== 'insert');
-  // A call that writes the row before it reads anything waits for the lock there.
+  // A call that writes the row before any stale read needs no guard: the write itself waits for the lock.
   if (!first || (own[0] && !stale.some((read) => stepsAfter(read, call).includes(own[0] as SeenStep)))) return [];
   const isHeld = (step: SeenStep) => step.does === 'lock' && step.isInTransaction && step.tables[0] === table;
   if (call.steps.slice(0, call.steps.indexOf(first) + 1).some(isHeld) || readsUnderLock(trace, first, table)) return [];
@@ -89,7 +89,7 @@ export function guardsOf(trace: Trace, table: string, isWide: boolean): readonly
     const path = pathTo(write);
     if (path.some((frame) => locksAlready(frame, table))) return [];
     const before = stale.filter((read) => !read.argument && stepsAfter(read, call).includes(write));
-    // A call that only deletes the row that it was given has decided nothing.
+    // Deleting a row that was passed in, with no stale read before it, needs no lock.
     if (before.length === 0 && write.does === 'delete') return [];
     const others = before.filter((read) => !isOwnRow(trace, read, table));
     const covered = isWide ? others : others.filter(isTied).slice(-1);
@@ -100,15 +100,15 @@ export function guardsOf(trace: Trace, table: string, isWide: boolean): readonly
   });
 }
 
-/** A read of nothing that is stale but the row, which a reload therefore replaces. */
+/** Whether the step reads `table` and joins no table that the other call writes. Reloading the row can replace such a read. */
 const isOwnRow = ({ other }: Trace, { tables: [first, ...joined] }: SeenStep, table: string): boolean =>
   first === table && !joined.some((name) => other.steps.some((step) => writesTo(step, name)));
 
-/** A function on the way to the write, which may take the lock. */
+/** A function on the call path to the write, as a possible place for the lock. */
 interface Site extends Frame {
   readonly table: string;
   readonly write: SeenStep;
-  /** The write, and the later ones that the other call reads. */
+  /** The write, and later writes to tables that the other call reads. */
   readonly ends: readonly SeenStep[];
   /** The reads that have to run under the lock. */
   readonly covered: readonly SeenStep[];
@@ -116,11 +116,11 @@ interface Site extends Frame {
   readonly ownReads: readonly SeenStep[];
 }
 
-/** In the outermost function that decides on something stale, or else as near to it as the row is known. */
+/** Places the lock in the outermost function that checks stale data, or else in its nearest caller that can identify the row. */
 function guardOf(sites: readonly Site[]): Guard | undefined {
   const deepest = sites.find(decides)?.at ?? sites.length;
   const enclosing = sites.filter((site) => site.at <= deepest && site.covered.every((read) => runsWithin(site, read)));
-  // A private function relies on the transaction of its callers, and all its siblings there need the lock.
+  // For a private function, find the caller that opens the transaction. The other functions called there need the lock too.
   const opener = ({ at, clause }: Site): Site | undefined => {
     const caller = clause.def.kind === 'defp' ? sites[at - 1] : undefined;
     return !caller || opensTransaction([caller]) ? caller : opener(caller);
@@ -134,7 +134,10 @@ function guardOf(sites: readonly Site[]): Guard | undefined {
 
 const runsWithin = ({ trace, path, at }: Site, step: SeenStep): boolean => partingOf(trace.pathTo(step), path) >= at;
 
-/** Only the function that checks has the key, as a validation takes it from its changeset. It locks, in a transaction of its caller. */
+/**
+ * Handles a key that only the checking function knows, such as a validation that takes it from a changeset. That function takes the lock,
+ * and its caller opens the transaction.
+ */
 function guardsInCheck(caller: Site | undefined): readonly Guard[] | undefined {
   const read = caller?.covered[0];
   if (!read || caller.ownReads.length > 0) return undefined;
@@ -150,7 +153,10 @@ const isChanged = (site: Site, column = ''): boolean => changedColumns(site).inc
 
 const filtersOnChanged = (site: Site, { conditions = [] }: SeenStep): boolean => conditions.some(({ column }) => isChanged(site, column));
 
-/** Where a function takes a column that changes out of the row. Where no variable is known to hold the row, any unknown one may. */
+/**
+ * Returns the function's accesses to the row's changed columns. If no variable is known to hold the row, any value of unknown table counts
+ * as the row.
+ */
 function changedIn(site: Site): readonly Expr[] {
   const isKnown = exprsIn(site.file, site.clause).some((e) => holdsRow(site, e));
   const mayBeRow = (table: string | undefined) => (table === undefined ? !isKnown : table === site.table);
@@ -159,7 +165,7 @@ function changedIn(site: Site): readonly Expr[] {
 
 const holdsRow = (site: Site, e: Expr): boolean => e.kind === 'variable' && tableOfValue(site, e) === site.table;
 
-/** Whether a function looks at a column that changes, or has another function look at the row, before it goes on to the write. */
+/** Whether the function reads a changed column, or passes the row to another project function, before it continues to the write. */
 function decides(site: Site): boolean {
   const { trace, path, at, ownReads } = site;
   const isBefore = (e: Expr) => e !== site.call && e.range.end <= site.call.range.end;
@@ -173,7 +179,7 @@ function guardAt(site: Site, isInTransaction: boolean, given?: Found): Guard | u
   const here = (steps: readonly SeenStep[]) => steps.filter((step) => runsWithin(site, step));
   const work = callsLeadingTo(site, here([...covered, ...ends]));
   const reads = here(ownReads);
-  // A replica takes no lock, and may lag behind one on the primary. Only a reload replaces its read.
+  // A read from a replica takes no lock and may lag behind the primary, so only a reload can replace it.
   const lags = (step: SeenStep) => trace.pathTo(step).some(({ file, call }) => isOnReplica(trace.scene, file, call));
   const locking = reads.some(lags) ? undefined : byRead(site, [...reads, ...here(covered).filter(({ tables }) => tables[0] === table)]);
   const unshared = locking?.isShared ? undefined : locking;
@@ -244,7 +250,7 @@ function reloading(site: Site, rows: readonly Binding[]): Found | undefined {
   return changedColumns(site).length > 0 ? { lock: { by: 'reload', rows }, operations } : undefined;
 }
 
-/** `isShared`: code that only reads may run the query too, and would wait for the lock as well. */
+/** Adds the lock to the existing query. `isShared` means that read-only callers may run the query too, and would also wait for the lock. */
 function byRead({ trace, at, call }: Site, reads: readonly SeenStep[]): (Found & { readonly isShared: boolean }) | undefined {
   const ways = reads.map((read) => trace.pathTo(read).slice(at)).filter(([first]) => first?.call !== call);
   const [[first, ...callees] = []] = ways;
@@ -258,7 +264,7 @@ function byRead({ trace, at, call }: Site, reads: readonly SeenStep[]): (Found &
   return { lock: { by: 'read', file, read }, operations: [first.call], isShared };
 }
 
-/** The row that another function has read for this one, that was preloaded, or that was part of an argument. */
+/** Reloads a row held in a local variable: one that a callee has read, that was preloaded, or that was part of an argument. */
 function byVariable(site: Site): Found | undefined {
   const { trace, table, ownReads } = site;
   const rows = exprsIn(site.file, site.clause).flatMap((e) => {
@@ -304,7 +310,7 @@ function byKey(site: Site, reads: readonly SeenStep[]): Found | undefined {
   if (reads.length === 0) return undefined;
   const best = traced.find(({ column, isList }) => column === key && !isList) ?? traced[0] ?? given[0];
   if (!best) return undefined;
-  // Two rows of the table, as in a transfer.
+  // The call may need to lock two rows of the table, as in a transfer.
   const both =
     best.column === key && !best.isList ? traced.filter((each) => each.column === key && !each.isList && site.ownReads.length > 1) : [];
   const keys = distinctBy([best, ...both], (each) => keyCode(site, each.key)).map((each) => each.key);
@@ -329,7 +335,10 @@ function byKey(site: Site, reads: readonly SeenStep[]): Found | undefined {
   return { lock: { by: 'key', column: best.column, keys, isList: best.isList, narrowing }, operations: [...top, ...operations] };
 }
 
-/** A lock without a key puts all writers of the table in order. SQLite does that anyway, and a check for overlaps in all rows needs it. */
+/**
+ * Plans an advisory lock. Without a key it serializes all writers of the table, which is accepted only on SQLite (which does so anyway) or
+ * for an overlap check across all rows.
+ */
 function byName({ trace, covered, at }: Site): Found | undefined {
   const read = covered.find(({ isBlamed }) => isBlamed) ?? covered.at(-1);
   const { scene, evidence } = trace;
@@ -338,7 +347,7 @@ function byName({ trace, covered, at }: Site): Found | undefined {
   const shared = keyConditionsOf(read).filter(
     ({ test, column }) => test === 'parameter' && evidence.tables[table]?.twins?.columns.includes(column),
   );
-  // Two functions have to choose the same column.
+  // Sort by name, so that both racing functions choose the same column.
   const key = shared
     .sort((x, y) => x.column.localeCompare(y.column))
     .flatMap((each) => keyOf(trace, read, each, at) ?? [])

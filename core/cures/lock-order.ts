@@ -1,4 +1,7 @@
-/** A lock in a loop within one transaction holds the rows of all rounds. Two calls that meet them in different orders would deadlock. */
+/**
+ * Finds the keys of the rows that a loop locks. In one transaction the locks of all iterations are held together, so two calls that visit
+ * the rows in different orders would deadlock.
+ */
 import { bindingOf, boundTo, usesOfPattern } from '../analysis/values/bindings';
 import { statementOf } from '../analysis/values/result-branches';
 import { ancestorsOf, type FileFacts, textOf } from '../elixir/facts';
@@ -9,14 +12,14 @@ import { opensTransaction, transactionAround } from './effects';
 import type { Guard } from './guards';
 import { type Frame, isPreload, type Key, keyOf, lifted } from './rows';
 
-/** The statement with the loop, and code for the primary keys of all its rounds. */
+/** The statement that contains the loop, and Elixir code that lists the primary keys of all its iterations. */
 export interface Rounds {
   readonly link: Frame;
   readonly statement: Expr;
   readonly keys: string;
 }
 
-/** Undefined if the guard holds one row at a time; `unknown` if the keys cannot be had before the loop. */
+/** Returns undefined if the guard locks one row at a time, and `unknown` if the keys cannot be computed before the loop. */
 export function roundsOf(guard: Guard): Rounds | 'unknown' | undefined {
   const { path, at, lock, operations } = guard;
   if (lock.by === 'callee' || lock.by === 'name') return undefined;
@@ -36,17 +39,17 @@ export function roundsOf(guard: Guard): Rounds | 'unknown' | undefined {
   return keys ? { link, statement, keys } : 'unknown';
 }
 
-/** The first argument of an enumeration is its collection, which runs once. */
+/** Whether `e` runs in each iteration. The first argument of an enumeration is its collection, which is evaluated once. */
 const isInRound = (file: FileFacts, e: Expr, loop: Expr): boolean =>
   [...ancestorsOf(file, e)].includes(loop) && !(loop.kind === 'call' && loop.args[0] && contains(loop.args[0].range, e.range));
 
-/** Another statement can go on the line above it. */
+/** Whether another statement can be inserted on the line above this one. */
 const standsAlone = ({ text }: FileFacts, { range }: Expr): boolean => {
   const before = text.slice(0, range.start).trimEnd();
   return text.slice(before.length, range.start).includes('\n') && !/[:,]$/.test(before);
 };
 
-/** The primary key of the locked row, as a frame's function has it. */
+/** Returns the primary key of the locked row, in terms of the variables of the frame's function. */
 function keyAt({ trace, table, path, at, lock }: Guard, { file, clause, at: index }: Frame): Key | undefined {
   const column = trace.evidence.tables[table]?.key;
   if (column === undefined) return undefined;
@@ -62,7 +65,7 @@ function keyAt({ trace, table, path, at, lock }: Guard, { file, clause, at: inde
   };
   const key = unaliased(file, own());
   if (key && bindingOf(file, key.root)?.source.from !== 'value') return key;
-  // The round reads the row itself.
+  // The loop body loads the row itself, so take the key from that query.
   const read = trace.call.steps.find(
     (step) =>
       step.tables[0] === table && isByKey(step, trace.evidence) && trace.pathTo(step)[index]?.clause === clause && !isPreload(trace, step),
@@ -80,7 +83,7 @@ function unaliased(file: FileFacts, key: Key | undefined): Key | undefined {
   return value?.kind === 'field' || value?.kind === 'variable' ? unaliased(file, { root: value, fields }) : key;
 }
 
-/** A pattern skips the elements without such a row, as the loop may. */
+/** Returns a `for` that collects the keys. Its pattern skips elements that lack the row, as the loop may do. */
 function keysBefore(file: FileFacts, statement: Expr, { root, fields }: Key): string | undefined {
   const source = bindingOf(file, root)?.source;
   if (source?.from !== 'element') return undefined;

@@ -50,7 +50,7 @@ export function takesChangesetError(scene: Scene, [write, home]: Located): boole
     return shape === changeset && !needsText([...ancestorsOf(file, e)].find(({ kind }) => !['pair', 'map', 'list'].includes(kind)));
   }
 
-  /** Undefined if no clause is sure to match. */
+  /** Whether the first clause that is sure to match handles the error. Undefined if there is no such clause. */
   function byClauses(
     file: FileFacts,
     clauses: readonly Pick<Clause, 'patterns' | 'guard'>[],
@@ -75,7 +75,7 @@ export function takesChangesetError(scene: Scene, [write, home]: Located): boole
     return call.name === 'inspect' || (shape === changeset && !needsText(call));
   }
 
-  /** The error is the result of a function that `call` runs. */
+  /** Follows an error that is returned by a callback passed to `call`. */
   function byRunner(file: FileFacts, call: Call, shape: Shape): boolean {
     if (call.module === 'Ecto.Multi') return isTaken(file, call, ofMulti);
     if (call.name === 'transact' || call.name === 'then' || isOwnTransaction(call.name)) return isTaken(file, call, shape);

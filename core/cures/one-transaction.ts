@@ -1,4 +1,4 @@
-/** Makes one transaction of the writes between which a call must not die. */
+/** Builds the candidate for a crash between writes: it wraps those writes in one transaction. */
 import type { Evidence } from '../text/race-evidence';
 import { isWrite } from './conflicts';
 import { type Draft, editsIn } from './draft';
@@ -21,6 +21,6 @@ export function oneTransaction(scene: Scene, evidence: Evidence): readonly Draft
   if (!enclosed) return [];
   const title = `Make the writes of ${nameOf(link)} one transaction`;
   const caveats = enclosed.movesEffect ? [movedEffect(nameOf(link))] : [];
-  // It is the only draft for a crash, so no cost has to rank it.
+  // This is the only draft for a crash, so its cost does not matter.
   return [{ kind: 'transaction', title, caveats, edits: editsIn(link.file, enclosed.edits), cost: 0 }];
 }

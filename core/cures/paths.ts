@@ -1,4 +1,4 @@
-/** From the stack of a step to the calls in the source that lead to it, with those that a tail call has taken off the stack. */
+/** Maps the stack trace of a step to the calls in the source, and restores the frames that tail calls have removed. */
 import { resultsOf } from '../analysis/values/data-flow';
 import { exprsIn, type FileFacts, type FunctionClause, type FunctionDef, firstFound, functionClauseOf, onceFor } from '../elixir/facts';
 import { type Call, type Capture, descendants, type Expr } from '../elixir/ir';
@@ -7,14 +7,14 @@ import { lineAt, lineStarts } from '../text/positions';
 import type { SeenCall, SeenFrame, SeenStep } from '../text/race-evidence';
 import { type Definition, definitionCalled, definitionNamed, fileAt, type Scene } from './scene';
 
-/** A function on the way to a step, and the call with which it goes on. */
+/** One function on the call path to a step, and the call in it that leads to the next. */
 export interface Link {
   readonly file: FileFacts;
   readonly clause: FunctionClause;
   readonly call: Call | Capture;
 }
 
-/** Outermost first. */
+/** A chain of calls, outermost first. */
 export type Path = readonly Link[];
 
 const mostTailCalls = 5;
@@ -24,7 +24,7 @@ export function entryOf(scene: Scene, { name }: SeenCall): Definition | undefine
   return definitionNamed(scene, module, fun, Number(arity));
 }
 
-/** Empty for a step that loads an argument. */
+/** Returns the call path to a step. It is empty for a step that loads an argument. */
 export function pathOf(scene: Scene, call: SeenCall, step: SeenStep): Path {
   const frames = step.argument ? [] : [...step.stack].reverse().flatMap((frame) => callsAt(scene, frame));
   const entry = entryOf(scene, call);
@@ -45,7 +45,10 @@ export function pathOf(scene: Scene, call: SeenCall, step: SeenStep): Path {
   return path;
 }
 
-/** The steps of an `Ecto.Multi` that end in a function. All have the stack of the transaction, so only their order tells them apart. */
+/**
+ * Returns a call path for each `Ecto.Multi` step that tail-calls `to`. All steps have the transaction's stack trace, so only their order
+ * distinguishes them.
+ */
 const routesOfSteps = (scene: Scene, file: FileFacts, clause: FunctionClause, to: FunctionDef): readonly Path[] =>
   exprsIn(file, clause)
     .filter((e) => e.kind === 'call' && e.module === 'Ecto.Multi')
@@ -53,7 +56,7 @@ const routesOfSteps = (scene: Scene, file: FileFacts, clause: FunctionClause, to
     .map((step) => route(scene, file, endsOf(step), to, mostTailCalls))
     .filter((way) => way !== undefined);
 
-/** How many steps before this one look the same. */
+/** Counts the earlier steps with the same stack trace and tables. */
 function repeatOf(step: SeenStep, { steps }: SeenCall): number {
   const lookOf = ({ stack, tables }: SeenStep) => JSON.stringify([stack, tables]);
   return steps.slice(0, steps.indexOf(step)).filter((other) => lookOf(other) === lookOf(step)).length;
@@ -61,7 +64,7 @@ function repeatOf(step: SeenStep, { steps }: SeenCall): number {
 
 const startsOf = onceFor(({ text }: FileFacts) => lineStarts(text));
 
-/** The calls whose name stands on the line of a frame, or else the innermost that spans it. */
+/** Returns the calls whose name is on the line of a stack frame, or else the innermost call that spans that line. */
 function callsAt(scene: Scene, { path, line }: SeenFrame): readonly { file: FileFacts; clause: FunctionClause; calls: readonly Call[] }[] {
   const file = fileAt(scene, path);
   if (!file) return [];
@@ -73,7 +76,7 @@ function callsAt(scene: Scene, { path, line }: SeenFrame): readonly { file: File
   return clause ? [{ file, clause, calls }] : [];
 }
 
-/** The shortest way from one of the expressions to a function. */
+/** Returns the shortest path of tail calls from one of the expressions to the function `to`. */
 function route(scene: Scene, file: FileFacts, from: readonly Expr[], to: FunctionDef, most: number): Path | undefined {
   const ways = from.flatMap((call) => {
     const callee = call.kind === 'call' || call.kind === 'capture' ? definitionCalled(scene, call) : undefined;
@@ -88,7 +91,7 @@ function tailCalls(scene: Scene, { file, def }: Definition, to: FunctionDef, mos
   return most <= 0 ? undefined : firstFound(def.clauses, ({ clause }) => route(scene, file, endsOf(clause.body), to, most));
 }
 
-/** What an expression ends with, also in a function that it hands to a call. */
+/** Returns the expressions in tail position, including those of callbacks passed to a tail call. */
 function endsOf(e: Expr): readonly Expr[] {
   return resultsOf(e).flatMap((end) => {
     if (end.kind === 'binary') return endsOf(end.right);
@@ -100,7 +103,7 @@ function endsOf(e: Expr): readonly Expr[] {
   });
 }
 
-/** The index of the last function that both paths are in during one run of it; -1 if there is none. */
+/** Returns the index of the last function invocation that both paths share, or -1 if there is none. */
 export function partingOf(x: Path, y: Path): number {
   let at = -1;
   while (x[at + 1] && x[at + 1]?.clause === y[at + 1]?.clause && x[at]?.call === y[at]?.call) at++;

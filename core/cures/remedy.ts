@@ -1,4 +1,4 @@
-/** The remedy of a race in words. */
+/** Writes the advice on how to fix a race. */
 
 import type { Evidence } from '../text/race-evidence';
 import { continued, enumerated } from '../text/words';
@@ -10,7 +10,7 @@ import type { Scene } from './scene';
 
 const quoted = (names: readonly string[]): string => enumerated([...new Set(names)].map((name) => `\`${name}\``));
 
-/** It names no edit of a kind in `ruledOut`. A failure without evidence gets the general remedy. */
+/** The advice avoids the kinds of edit in `ruledOut`. A failure without evidence gets general advice. */
 export function remedyOf(evidence: Evidence | undefined, ruledOut: readonly CureKind[] = []): string {
   if (ruledOut.includes(evidence?.isCrash ? 'transaction' : 'row-lock'))
     return 'The usual edit was not proven here. Start from the reason given for it.';
@@ -21,7 +21,7 @@ export function remedyOf(evidence: Evidence | undefined, ruledOut: readonly Cure
   if (duplicate && !ruledOut.includes('unique-index')) {
     const columns = keyConditionsOf(duplicate.read).map(({ column }) => column);
     const partial = duplicate.read.conditions?.some(({ test }) => test === 'constant') ? 'partial ' : '';
-    // The statements do not show whether Elixir code counts the rows that they return.
+    // The SQL does not show whether the Elixir code counts the returned rows, so duplicates may be allowed.
     const otherwise = `If several such rows are allowed, ${continued(remedyOf(evidence, ['unique-index']))}`;
     return `Add a ${partial}unique index on ${quoted(columns)} of \`${duplicate.table}\`, and handle its conflict. ${otherwise}`;
   }
@@ -49,7 +49,7 @@ function remedyOfCrash({ calls }: Evidence): string {
   return `Make the writes to ${quoted(together.flatMap(({ tables }) => tables.slice(0, 1)))} one transaction.`;
 }
 
-/** Undefined unless the fix belongs in a caller, so that no edit of the functions that race is right. */
+/** Returns advice if the fix belongs in a caller rather than in the raced functions. Otherwise undefined. */
 export function remedyInCaller(scene: Scene, failures: readonly Evidence[]): string | undefined {
   const caller = decidingCallerOf(scene, failures);
   return (

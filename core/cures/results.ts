@@ -1,4 +1,4 @@
-/** What code returns, as far as a transaction around it has to know. */
+/** Classifies the values that code can return, to decide when a transaction around it commits or rolls back. */
 
 import { findIn, searchFor } from '../analysis/calls/call-graph';
 import { bindingOf } from '../analysis/values/bindings';
@@ -11,14 +11,16 @@ import { raises } from '../rules/race/edits/row-lock';
 import { transactionAround } from './effects';
 import { definitionCalled, type Scene } from './scene';
 
-/** `ok` and `error` are pairs. `failure` is any other error, such as that of an `Ecto.Multi`; `:ok` is the atom. */
+/**
+ * `ok` is `{:ok, _}` and `error` is `{:error, _}`. `failure` is any other error, such as that of an `Ecto.Multi`. `:ok` is the bare atom.
+ */
 export type Result = 'ok' | 'error' | 'failure' | ':ok' | 'other' | 'unknown';
 
 export const isError = (kind: Result): boolean => kind === 'error' || kind === 'failure';
 
 const mostCalls = 6;
 
-/** `without` is a branch that is left out. */
+/** Returns the kinds of value that `e` can evaluate to, ignoring the branch `without`. */
 export function resultKindsOf(scene: Scene, file: FileFacts, e: Expr | undefined, without?: Expr, hops = mostCalls): readonly Result[] {
   const of = (parts: readonly (Expr | undefined)[]) => [...new Set(parts.flatMap((x) => resultKindsOf(scene, file, x, without, hops)))];
   if (!e) return ['other'];
@@ -49,7 +51,7 @@ export function resultKindsOf(scene: Scene, file: FileFacts, e: Expr | undefined
   }
 }
 
-/** What the clauses above have taken from a variable that a clause of a `case` binds. */
+/** For a variable bound by a `case` clause, returns the result kinds that earlier clauses have already matched. */
 function matchedEarlier(file: FileFacts, variable: Expr): readonly Result[] {
   const clause = bindingOf(file, variable)?.clause;
   const around = clause && parentOf(file, clause);
@@ -66,7 +68,7 @@ function kindOfLiteral(e: Expr): Result {
   return /^(?:atom|tuple|list|map|string|integer|float)$/.test(e.kind) ? 'other' : 'unknown';
 }
 
-/** What a step of a `with` without `else` lets through. */
+/** Returns the result kinds that fail to match a `with` step. Without an `else`, the `with` returns them. */
 function unmatchedBy(scene: Scene, file: FileFacts, step: Expr, hops: number): readonly Result[] {
   if (step.kind !== 'arrow') return [];
   const matched = step.guard ? undefined : kindOfLiteral(step.pattern);
@@ -105,7 +107,10 @@ const failing = searchFor(/[Rr]epo/, (_, { calls }) =>
 export const mayAbort = ({ project }: Scene, file: FileFacts, code: readonly Expr[]): boolean =>
   code.some((e) => findIn(failing, project.code, file, e, mostCalls));
 
-/** Whether the code goes on after a write that may fail, as after an audit entry. In a transaction that failure would undo the rest. */
+/**
+ * Whether the code ignores the result of a write that may fail, such as an audit entry. In a transaction, that failure would roll back
+ * everything else.
+ */
 export const ignoresFailure = (scene: Scene, file: FileFacts, code: readonly Expr[], isExempt: (e: Expr) => boolean): boolean =>
   [...code.slice(0, -1), ...code.flatMap((e) => [...descendants(e)]).flatMap((e) => (e.kind === 'block' ? e.body.slice(0, -1) : []))]
     .map((e) => (e.kind === 'match' && e.pattern.kind === 'variable' && e.pattern.name.startsWith('_') ? e.value : e))

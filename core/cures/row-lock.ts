@@ -1,4 +1,4 @@
-/** Locks one row with `FOR UPDATE` in both calls, in a transaction with what they read and write under it. */
+/** Builds row-lock candidates: both calls lock the same row with `FOR UPDATE`, in one transaction with their reads and writes. */
 
 import { lastPart } from '../analysis/sources/project-sources';
 import { type Binding, bindingOf, usesOf } from '../analysis/values/bindings';
@@ -28,11 +28,13 @@ import { wrapClauses } from './wrapper';
 const mostTargets = 4;
 
 interface Locking extends Guard {
-  /** The tables whose rows under the locked one are locked too. */
+  /** Child tables whose rows are locked too, if they refer to the locked row. */
   readonly children: readonly string[];
 }
 
-/** A row that refers to another holds a share of its key, for which only `FOR UPDATE` waits. */
+/**
+ * Inserting a child row takes a `FOR KEY SHARE` lock on its parent. `FOR UPDATE` conflicts with that lock; `FOR NO KEY UPDATE` does not.
+ */
 type Mode = 'FOR UPDATE' | 'FOR NO KEY UPDATE';
 
 interface Option {
@@ -41,7 +43,7 @@ interface Option {
   readonly cost: number;
 }
 
-/** Each option for the first failure, together with what the others need. */
+/** Returns a draft for each lock option of the first failure, combined with the locks that the other failures need. */
 export function rowLocks(scene: Scene, failures: readonly Evidence[]): readonly Draft[] {
   const [first = [], ...others] = failures.map((evidence) => optionsFor(scene, evidence));
   return first.flatMap((option) => {
@@ -83,7 +85,10 @@ function optionsFor(scene: Scene, evidence: Evidence): readonly Option[] {
     .sort((x, y) => x.cost - y.cost);
 }
 
-/** A new child waits for the lock on its parent, through its foreign key. A call that changes or deletes one without that lock does not. */
+/**
+ * Returns the child tables that need their own lock. The foreign key makes an insert of a child wait for the parent's lock, but not an
+ * update or a delete.
+ */
 function childrenToLock({ trace: { other, evidence }, table, reads }: Guard, guards: readonly Guard[]): readonly string[] {
   if (guards.some(({ trace }) => trace.call === other) || other.steps.some((step) => writesTo(step, table))) return [];
   return [...new Set(reads)].filter((child) => {
@@ -127,7 +132,7 @@ function draftOf(scene: Scene, guards: readonly Locking[], cost: number, mode: M
   };
 }
 
-/** Locks the rows of all rounds before the loop. */
+/** Returns edits that lock the rows of all iterations, in key order, before the loop. */
 function lockedBefore(scene: Scene, guard: Guard, { link, statement, keys }: Rounds, mode: Mode): readonly FileEdit[] {
   const { file } = link;
   const setting = settingOf([link]);
@@ -150,7 +155,7 @@ export const movedEffect = (name: string): string =>
 
 export const nameOf = ({ clause: { def } }: Link): string => `\`${lastPart(def.module.name)}.${def.name}/${def.arity}\``;
 
-/** The guards are those of one function. */
+/** Builds the edits that add locks and a transaction to one function. All `guards` must belong to that function. */
 function lockedFunction(guards: readonly Locking[], mode: Mode) {
   const [first, setting] = [guards[0] as Locking, settingOf(guards)];
   if (!setting) return undefined;
@@ -190,7 +195,7 @@ interface Placed {
   readonly edits: readonly TextEdit[];
 }
 
-/** Writes the statements that take a guard's lock. What they need of the module is added to `needed`. */
+/** Generates the statements that take a guard's lock. Appends edits for the imports and helper functions that they use to `needed`. */
 function lockWriter({ scene, repo }: Setting, guard: Locking, mode: Mode, needed: FileEdit[]) {
   const { file, call: near, lock } = guard;
   const use = ({ name, edits }: Callable): string => {
@@ -214,7 +219,7 @@ function lockWriter({ scene, repo }: Setting, guard: Locking, mode: Mode, needed
     const row = freshName(file, near, table.replace(/^.*[._]/, '').charAt(0));
     return `${repo}.all(${macro('from')}(${row} in ${source}, ${clauses(row)}, lock: "${mode}"))`;
   };
-  /** `filter` is what the foreign key is compared with. */
+  /** Returns queries that lock the child rows. `filter` is the test on their foreign key, such as `== ^id`. */
   const children = (filter: string): readonly string[] =>
     (scene.isSqlite ? [] : guard.children).flatMap((table) => {
       const child = schemaOfTable(scene, table, file);
@@ -283,7 +288,10 @@ function lockWriter({ scene, repo }: Setting, guard: Locking, mode: Mode, needed
 const waits = '# Concurrent calls wait for this lock, and then see what this one has written.';
 const inOrder = '# All calls lock these rows in the same order, or they would deadlock.';
 
-/** At the start of the statements; as `steps` of their `with` if that binds a variable which the lock needs. */
+/**
+ * Places the lock before the statements. If they bind a variable that the lock needs, it goes right after that binding instead: as `steps`
+ * in a `with`, otherwise as `prelude`.
+ */
 function placed(
   file: FileFacts,
   statements: readonly Expr[],
@@ -305,7 +313,7 @@ function placed(
   return { prelude: [], edits: [insertAt(step.range.end, prelude.map((code) => indented(`\n${code.trimEnd()}`, column)).join(''))] };
 }
 
-/** `row = get(id)`, where nothing has branched on it since, and its first use does not take a field. */
+/** Whether the row comes from a plain `row = get(id)`, with no branch or field access since that would rule out `nil`. */
 function mayBeNil(file: FileFacts, row: Binding, [first]: readonly Expr[]): boolean {
   const { at, source } = row;
   const [use] = usesOf(file, row);
@@ -317,7 +325,9 @@ function mayBeNil(file: FileFacts, row: Binding, [first]: readonly Expr[]): bool
   return isPlain && first !== undefined && parentOf(file, statementOf(file, bound)) === parentOf(file, first);
 }
 
-/** Ecto refuses a `nil` key. Only a query that always runs shows that callers pass none. */
+/**
+ * Whether the lock must be skipped for a `nil` key, on which Ecto raises. Only an unconditional query proves that callers never pass `nil`.
+ */
 function needsNilTest(guard: Guard, key: Key, statements: readonly Expr[]): boolean {
   const { call, pathTo } = guard.trace;
   const bound = bindingOf(guard.file, key.root)?.at ?? key.root;
@@ -328,7 +338,7 @@ function needsNilTest(guard: Guard, key: Key, statements: readonly Expr[]): bool
   return maySkip || (key.fields.at(-1) ?? 'id') !== 'id' || isOptional(guard.file, key);
 }
 
-/** A key that is looked up in parameters may be missing. */
+/** Whether the key comes from an unchecked lookup such as `params["id"]`, and so may be `nil`. */
 function isOptional(file: FileFacts, { root, fields }: Key): boolean {
   const source = bindingOf(file, root)?.source;
   if (fields.length > 0 || source?.from !== 'value' || !/\[|\.get\(/.test(codeOf(file, source.expr.range))) return false;

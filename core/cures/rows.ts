@@ -1,4 +1,4 @@
-/** Which variables hold the rows that a run saw, and which code has their keys. */
+/** Maps the rows seen in a run to the variables that hold them, and to the expressions for their keys. */
 import { type Binding, bindingOf, usesOfPattern } from '../analysis/values/bindings';
 import { definitionOf } from '../analysis/values/data-flow';
 import { variablesNaming } from '../analysis/values/pattern-matching';
@@ -11,7 +11,7 @@ import { isByKey, isRead, type KeyCondition, keyConditionsOf, otherThan, staleRe
 import { entryOf, type Link, pathOf } from './paths';
 import { type Scene, schemaNamed } from './scene';
 
-/** One call of a failing run, with the way to each of its steps. */
+/** One call of a failing run, with the call path to each of its steps. */
 export interface Trace {
   readonly scene: Scene;
   readonly evidence: Evidence;
@@ -22,7 +22,7 @@ export interface Trace {
   pathTo(step: SeenStep): readonly Frame[];
 }
 
-/** The link at the index `at` of one of a trace's paths. */
+/** One function on a call path of a trace. `at` is its index in `path`. */
 export interface Frame extends Link {
   readonly trace: Trace;
   readonly path: readonly Frame[];
@@ -43,7 +43,10 @@ export function traceOf(scene: Scene, evidence: Evidence, call: SeenCall): Trace
 export const callsLeadingTo = ({ trace, clause }: Frame, steps: readonly SeenStep[]): readonly Expr[] =>
   steps.flatMap((step) => trace.pathTo(step).find((link) => link.clause === clause)?.call ?? []);
 
-/** A stack has only lines, so a preload seems to come from the query before it. That query's lock and key are not its own. */
+/**
+ * Whether a read comes from a preload. Stack traces have only line numbers, so a preload can appear to come from the query before it, whose
+ * lock and key do not apply to it.
+ */
 export function isPreload({ call, pathTo }: Trace, read: SeenStep): boolean {
   const query = pathTo(read).at(-1)?.call;
   if (query?.kind === 'call' && isRepo(query) && query.name === 'preload') return true;
@@ -72,18 +75,18 @@ export function tableOfParameter({ trace, path, at, file, clause }: Frame, index
   }
   const loads = call.steps.filter(({ argument }) => argument?.index === index);
   const table = clause.def === entryOf(scene, call)?.def && loads.length === 1 ? loads[0]?.tables[0] : undefined;
-  // A scope or a list has the row in it.
+  // The argument may only contain the row, as a list or a Phoenix scope does.
   const uses = variablesNaming(pattern).flatMap((variable) => usesOfPattern(file, variable));
   if (table === undefined || !pattern || uses.some((use) => holdsRows(file, use, table))) return undefined;
   const isTakenOut = (e: Expr) => e.kind === 'list' || (e.kind === 'atom' && isNamedAfter(e.value, table));
   return [...descendants(pattern)].some(isTakenOut) ? undefined : table;
 }
 
-/** `user` and `current_user` of `users`, `company` of `companies`. */
+/** Whether a field is named after a table: `user` and `current_user` match `users`, and `company` matches `companies`. */
 const isNamedAfter = (field: string, table: string): boolean =>
   field.length > 3 && !field.endsWith('_id') && table.startsWith(field.replace(/^current_/, '').slice(0, -1));
 
-/** The table of a row that came in a field of an argument, as the user of a scope does, or that was preloaded into it. */
+/** Returns the table of the row in a field such as `scope.user`, if that row was part of an argument or was preloaded. */
 const tableInField = (trace: Trace, field: string): string | undefined =>
   trace.call.steps.find((step) => isNamedAfter(field, step.tables[0] ?? '') && (step.argument || isToOne(trace, step)))?.tables[0];
 
@@ -120,7 +123,7 @@ export function tableOfBinding(frame: Frame, { source, at: variable }: Binding):
 export const readsIn = (frame: Frame, e: Expr): readonly SeenStep[] =>
   frame.trace.call.steps.filter((step) => isRead(step) && callsLeadingTo(frame, [step]).some(({ range }) => contains(e.range, range)));
 
-/** Where a function takes one of the columns out of a value: as a field, or in a pattern. */
+/** Returns the function's accesses to the wanted columns: `row.column` outside a query, or `%{column: _}` in a pattern. */
 export const mentionsOf = ({ file, clause }: Link, isWanted: (column: string) => boolean): readonly Expr[] =>
   exprsIn(file, clause).filter((e) =>
     e.kind === 'field'
@@ -140,13 +143,13 @@ const isInPattern = (file: FileFacts, e: Expr): boolean =>
       : (above.kind === 'arrow' || above.kind === 'match') && above.pattern === below,
   );
 
-/** A variable or a literal, and the fields that are taken of it: `scope.user.id`. */
+/** The expression for a row's key: a variable or literal, followed by field accesses, as in `scope.user.id`. */
 export interface Key {
   readonly root: Expr;
   readonly fields: readonly string[];
 }
 
-/** What a read compares a column with, as the function at `at` on its path has it. A literal is the same in all of them. */
+/** Returns the value that a read compares a column with, in terms of the function at index `at` of its call path. */
 export function keyOf({ evidence, pathTo }: Trace, read: SeenStep, { table, column }: KeyCondition, at: number): Key | undefined {
   for (const frame of pathTo(read).slice(at).reverse()) {
     const compared = comparedIn(frame, column, evidence.tables[table]?.key === column);
@@ -178,7 +181,7 @@ function comparedIn({ file, clause, call }: Link, column: string, isKey: boolean
   return found.at(-1);
 }
 
-/** A key of a frame's function, as its caller at `to` has it. */
+/** Rewrites a key of the frame's function in terms of the caller at index `to`. Returns undefined if it cannot be traced that far. */
 export function lifted(from: Frame, to: number, { root, fields }: Key): Key | undefined {
   const { file, path, at } = from;
   if (root.kind === 'field') return lifted(from, to, { root: root.subject, fields: [root.name, ...fields] });

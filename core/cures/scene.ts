@@ -1,4 +1,4 @@
-/** The project in which a race was seen: its files, its schemas, and how code in it names them. */
+/** The project in which a race was seen, with lookups for its files, functions, schemas and Repos. */
 
 import { lastPart } from '../analysis/sources/project-sources';
 import { type FileFacts, type FunctionDef, findFunction, findModule, moduleOf, onceFor, parentOf } from '../elixir/facts';
@@ -9,19 +9,22 @@ import { schemasDefinedIn } from '../rules/race/analysis/schemas';
 
 export interface Scene {
   readonly project: ProjectFacts;
-  /** Of all its files. */
+  /** The paths of all files in the project. */
   readonly paths: readonly string[];
-  /** Where a line that the run saw is now, after earlier edits. Both count from 1. */
+  /** Maps a line number from the run to its current one, after earlier edits. Both are 1-based. */
   lineNow(path: string, line: number): number;
-  /** For the version of a migration. */
+  /** The current time, used for the version of a new migration. */
   readonly now: Date;
-  /** As the run saw it: a project may have both adapters. SQLite has no row locks, but an immediate transaction excludes all others. */
+  /**
+   * Whether the run used SQLite; the project may have other adapters too. SQLite has no row locks, but an immediate transaction excludes
+   * all other writers.
+   */
   readonly isSqlite?: boolean;
 }
 
 const opened = onceFor((_: Scene) => new Map<string, FileFacts | undefined>());
 
-/** The same object each time, so that its expressions can be compared. */
+/** Returns the facts of a file. They are cached per scene, so that expressions can be compared by identity. */
 export function fileAt(scene: Scene, path: string): FileFacts | undefined {
   const files = opened(scene);
   if (!files.has(path)) files.set(path, scene.project.sources.at(path)?.facts());
@@ -50,13 +53,13 @@ const schemasIn = onceFor(({ project }: Scene) => project.code.gather(['schema']
 
 export const schemaNamed = (scene: Scene, module: string | undefined) => schemasIn(scene).find((each) => each.module === module)?.data;
 
-/** Of several schemas of a table, the one that the file names. */
+/** Returns the schema module of a table. If there are several, prefers one that the file mentions. */
 export function schemaOfTable(scene: Scene, table: string, { text }: FileFacts): string | undefined {
   const all = schemasIn(scene).flatMap(({ module, data }) => (data.table === table ? (module ?? []) : []));
   return all.find((module) => text.includes(lastPart(module))) ?? all[0];
 }
 
-/** A module with the aliases that hold at `near`. */
+/** Returns the name to write for `module` at `near`, shortened by the aliases of the enclosing module. */
 export function writtenName(file: FileFacts, near: Expr, module: string): string {
   const [alias] = (moduleOf(file, near)?.aliases ?? [])
     .filter(([, full]) => module === full || module.startsWith(`${full}.`))
@@ -86,5 +89,5 @@ export const isOnReplica = (scene: Scene, file: FileFacts, call: Call | Capture)
   isReadOnly(scene, call) ||
   [call, parentOf(file, call)].some((e) => e?.kind === 'call' && e.receiver?.kind === 'call' && isRepo(e.receiver));
 
-/** It has neither `on_conflict: {:replace, fields}` nor `:stale_error_field`. */
+/** Ecto 2 has neither `on_conflict: {:replace, fields}` nor `:stale_error_field`. */
 export const isEcto2 = ({ project }: Scene): boolean => isBefore(project, 'ecto', '3') === true;

@@ -1,4 +1,7 @@
-/** The fixes and suggestions of `check` for a line that a race went through: an atomic increment, `:ets.update_counter`, one request to a server. */
+/**
+ * Turns lint fixes and suggestions on the lines of a race into candidates: an atomic increment, `:ets.update_counter`, a single request to
+ * a server.
+ */
 import { groupBy } from '../elixir/facts';
 import { shapes } from '../lint/race-shapes';
 import type { Rule } from '../lint/rule';
@@ -8,7 +11,7 @@ import type { Linted } from '../workspace/linting';
 import { offersWithLab } from '../workspace/suggestions';
 import type { Candidate, CandidateFile } from './candidate';
 
-/** `lines` count from 1. An edit with a tab stop needs a person. */
+/** `lines` are 1-based. Edits with tab stops are skipped, since a person has to fill them in. */
 export function suggestedAt(
   linted: Linted,
   lines: readonly number[],

@@ -1,4 +1,4 @@
-/** Runs statements in one transaction, with the result that they had. Mail and broadcasts that follow them stay behind the commit. */
+/** Wraps statements in one transaction and preserves their result. Trailing mail and broadcasts run after the commit. */
 import { usesVariableBoundIn } from '../analysis/values/bindings';
 import { isResultUsed, statementsAfter } from '../analysis/values/result-branches';
 import { type FileFacts, functionClauseOf } from '../elixir/facts';
@@ -19,19 +19,19 @@ import { ignoresFailure, isError, mayAbort, type Result, writesAndFails } from '
 import type { Frame } from './rows';
 import { repoOf, type Scene, writtenName } from './scene';
 
-/** What a transaction in one function depends on, whichever statements it holds. */
+/** The information about a function that is needed to add a transaction to it. */
 export interface Setting {
   readonly scene: Scene;
   readonly file: FileFacts;
-  /** The Repo, as the function names it. */
+  /** The Repo's name as written in the function, with aliases applied. */
   readonly repo: string;
   /** Whether an expression has an effect outside of the database. */
   acts(e: Expr): boolean;
-  /** The run saw it keep a write and return an error. */
+  /** Whether a call in the run committed a write and still returned an error. */
   readonly keepsFailedWrites: boolean;
 }
 
-/** The frames are those of one function. Undefined if its Repo is not known. */
+/** All frames must belong to one function. Returns undefined if its Repo is unknown. */
 export function settingOf(frames: readonly Frame[]): Setting | undefined {
   const { trace, path, file, call } = frames[0] as Frame;
   const { scene } = trace;
@@ -42,11 +42,11 @@ export function settingOf(frames: readonly Frame[]): Setting | undefined {
 }
 
 interface Enclosure extends Setting {
-  /** What has to run in the transaction. All stand in one function clause. */
+  /** The expressions that must run in the transaction. All are in one function clause. */
   readonly operations: readonly Expr[];
-  /** Statements to begin with. */
+  /** Statements to insert before the operations, such as the lock. */
   readonly prelude: readonly string[];
-  /** Edits among the operations. */
+  /** Edits to apply inside the enclosed statements. */
   readonly edits: readonly TextEdit[];
   /** Whoever calls the function has a transaction open. */
   readonly isInTransaction: boolean;
@@ -69,7 +69,7 @@ export function enclose(enclosure: Enclosure): Enclosed | undefined {
   const isStep = (e: Expr) => transactionAround(file, e)?.call.module === 'Ecto.Multi' || isTransaction(e);
   if (prelude.length === 0 && more.length === 0 && operations.every(isStep) && operations.some((e) => transactionAround(file, e)))
     return { edits, movesEffect: false };
-  // A transaction around the one that takes the lock and writes would protect nothing.
+  // If an existing inner transaction has both the lock and the write, another one around it would protect nothing.
   const inner = transactionAround(file, lastOf(operations));
   if (
     inner &&
@@ -94,7 +94,7 @@ function asWriter({ scene, file }: Setting, call: Call): readonly TextEdit[] {
 
 const commented = (file: FileFacts, statements: readonly Expr[]): Range => withCommentsAbove(file, spanOf(statements));
 
-/** The body of `def f(x), do: …` becomes a block, and that of `fn x -> … end` gets lines of its own. */
+/** Replaces the statements with `code`. Expands `def f(x), do: …` into a `do` block, and a one-line `fn x -> … end` into several lines. */
 function replaceStatements(file: FileFacts, statements: readonly Expr[], code: string): TextEdit {
   const range = commented(file, statements);
   const closing = /^ +(?=end\b)/.exec(file.text.slice(range.end))?.[0];
@@ -115,7 +115,7 @@ function replaceStatements(file: FileFacts, statements: readonly Expr[], code: s
 
 const lastOf = (operations: readonly Expr[]): Expr => operations.reduce((x, y) => (y.range.end > x.range.end ? y : x));
 
-/** Where the section ends with a transaction, the statements before it move in. */
+/** If the last statement is a transaction, moves the earlier statements into it. */
 function joinTransaction(enclosure: Enclosure, statements: readonly Expr[]): Enclosed | undefined {
   const { file, operations, prelude, edits, acts } = enclosure;
   const [earlier, last] = [statements.slice(0, -1), statements.at(-1) as Expr];
@@ -166,7 +166,10 @@ function newTransaction(enclosure: Enclosure, given: readonly Expr[]): Enclosed 
   };
 }
 
-/** Only the last statement can hand variables to what follows a transaction. If another does, the rest of the block runs in it too. */
+/**
+ * Extends the statements to the end of their block if later code uses a variable that they bind. Only a match in the last statement can
+ * pass variables out of a transaction.
+ */
 function withExports(file: FileFacts, statements: readonly Expr[]): readonly Expr[] {
   const last = statements.at(-1) as Expr;
   const rest = statementsAfter(file, last);
@@ -177,13 +180,14 @@ function withExports(file: FileFacts, statements: readonly Expr[]): readonly Exp
 interface TransactionCode {
   readonly code: string;
   readonly edits: readonly TextEdit[];
-  /** It returns `{:ok, result}`. */
+  /** Whether `code` wraps the body's value as `{:ok, result}`. */
   readonly wrapsResult: boolean;
 }
 
 /**
- * An error has to leave by a rollback: after a nested transaction or a constraint has failed, a commit would turn it into `{:error, :rollback}`.
- * But a rollback also aborts the transaction of a caller, which may have gone on after the error. `run` is the code that `body` runs.
+ * Wraps the source text `body` in a transaction. `run` are the expressions that it executes.
+ * An error must be returned through a rollback: after a nested transaction or a constraint has failed, a commit would turn it into
+ * `{:error, :rollback}`. But a rollback also aborts a caller's transaction, which may be meant to continue after the error.
  */
 export function transactionCode(setting: Setting, run: readonly Expr[], body: string, results: readonly Result[]): TransactionCode {
   const { scene, file, repo, keepsFailedWrites } = setting;

@@ -1,4 +1,4 @@
-/** A unique index on what a read looked for, with its migration, and an insert that handles the conflict. */
+/** Builds the candidate for a check-then-insert race: a migration with a unique index, and an insert that handles the conflict. */
 
 import { schemaOf } from '../analysis/stores/queries';
 import { bindingOf } from '../analysis/values/bindings';
@@ -30,14 +30,14 @@ import { type Write, withOptions, writeOf } from './writes';
 interface Index {
   readonly table: string;
   readonly columns: readonly string[];
-  /** Of a partial index, in SQL. */
+  /** The SQL condition of a partial index. */
   readonly where: string | undefined;
   readonly name: string;
-  /** The name in a violation. SQLite reports only the columns, from which its adapter makes Ecto's default name. */
+  /** The constraint name that a violation reports. SQLite reports only the columns, from which its adapter derives Ecto's default name. */
   readonly constraint: string;
 }
 
-/** PostgreSQL cuts longer names, and Ecto would then not recognise the constraint. */
+/** PostgreSQL truncates longer names, and Ecto would then not recognise the constraint. */
 const longestName = 63;
 
 export function uniqueIndexes(scene: Scene, failures: readonly Evidence[]): readonly Draft[] {
@@ -46,7 +46,7 @@ export function uniqueIndexes(scene: Scene, failures: readonly Evidence[]): read
       const trace = traceOf(scene, evidence, duplicate.call);
       const index = indexFor(trace, duplicate);
       const path = trace.pathTo(duplicate.insert);
-      // From the function that has looked for the row.
+      // The call path to the insert, starting at the function that also checks for the row.
       const way = path.slice(Math.max(0, partingOf(trace.pathTo(duplicate.read), path)));
       return index ? [{ ...duplicate, evidence, index, way, write: writeOf(trace, duplicate.insert) }] : [];
     }),
@@ -97,10 +97,10 @@ export function uniqueIndexes(scene: Scene, failures: readonly Evidence[]): read
   ];
 }
 
-/** Whether a write that did not race can violate the index, and would then raise or return an error that a caller does not take. */
+/** Whether a write outside the race can violate the index, and would then raise or return an error that a caller does not handle. */
 function breaksOtherWriter(scene: Scene, raced: readonly Write[], index: Index): boolean {
   const repo = raced[0] && repoOf(scene, raced[0].link.file, raced[0].call);
-  // Whether an update enters a partial index depends on values, so only the caveat covers those.
+  // Whether an updated row falls under a partial index depends on runtime values, so such updates are only mentioned in the caveat.
   const verbs = ['insert', 'insert_or_update', ...(index.where ? [] : ['update'])];
   const names = verbs.flatMap((name) => [`${repo}.${name}`, `${repo}.${name}!`]);
   const files = names.flatMap((name) => scene.project.code.callsTo(name).flatMap(({ path }) => fileAt(scene, path) ?? []));
@@ -139,7 +139,10 @@ function indexFor(trace: Trace, { read, insert, table }: Duplicate): Index | und
   return { table, columns, where: filters.join(' AND ') || undefined, name, constraint: trace.scene.isSqlite ? `${stem}_index` : name };
 }
 
-/** Whether anything but the key can skip or overrule the check. `check` leads to the query, from the function that also runs `insert`. */
+/**
+ * Whether a condition other than the key can skip or override the duplicate check. `check` is the call path to the query, starting at the
+ * function that also runs `insert`.
+ */
 function allowsDuplicate(check: readonly Link[], insert: Link | undefined, refuses: boolean): boolean {
   return check.some(({ file, clause, call }, depth) => {
     const [asked, own] = [ingredientsOf(file, call), clause === insert?.clause ? insert.call : undefined];
@@ -160,13 +163,13 @@ function allowsDuplicate(check: readonly Link[], insert: Link | undefined, refus
   });
 }
 
-/** The uses of a query's result, past its preloads. */
+/** Returns the uses of a query's result, looking through `Repo.preload`. */
 const usesOfRows = (file: FileFacts, e: Expr): readonly Use[] =>
   usesOfValue(file, e).flatMap((use) =>
     use.kind === 'operand' && use.by.kind === 'call' && isRepo(use.by) && use.by.name === 'preload' ? usesOfRows(file, use.by) : use,
   );
 
-/** Code that counts the rows, or looks into them, may allow a second one with the same key. */
+/** Whether the use only tests that a row exists. Code that counts or inspects the rows may allow duplicates. */
 function asksOnlyForPresence(use: Use, isList: boolean): boolean {
   if (use.kind === 'matched') {
     const isPlain = (e: Expr) => (e.kind === 'list' ? e.items.length <= 1 : !isList || isUnderscored(e));
@@ -197,10 +200,10 @@ function returningExisting(write: Write, way: readonly Link[], { columns, where 
   return edit && editsIn(write.link.file, [edit]);
 }
 
-/** Code that has not looked for the row may run the insert too. */
+/** Whether the insert may have other callers, which do not check for the row first. */
 const isShared = (way: readonly Link[]): boolean => way.slice(1).some(({ file, clause }) => !onlyCallOf(file, clause.def));
 
-/** The function that inserts gets a parameter for the options, which only the caller that has looked passes. */
+/** Adds an optional `opts` parameter to the inserting function. Only the caller that checks for the row passes the upsert options. */
 function handedDown(write: Write, way: readonly Link[], options: readonly string[]): readonly FileEdit[] | undefined {
   const { file, clause } = write.link;
   const { def } = clause;
@@ -219,7 +222,7 @@ function handedDown(write: Write, way: readonly Link[], options: readonly string
 const constraintOf = ({ columns, constraint }: Index): string =>
   `${columns.length > 1 ? atoms(columns) : `:${columns[0]}`}, name: :${constraint}`;
 
-/** Whether a step of a changeset sets a column of the index, or one of its filter to a value that may pass it. */
+/** Whether a changeset step sets an indexed column, or may make the row match the condition of a partial index. */
 function mayEnter(file: FileFacts, e: Expr, { columns, where = '' }: Index): boolean {
   if (e.kind !== 'call') return false;
   const enters = (field: Expr | undefined, value?: Expr) => {
@@ -239,7 +242,7 @@ function mayEnter(file: FileFacts, e: Expr, { columns, where = '' }: Index): boo
   return e.name === 'put_change' && enters(e.args[1], e.args[2]);
 }
 
-/** Without the constraint, the other functions of the schema that set one of the columns would begin to raise. */
+/** Adds `unique_constraint` to the schema's other functions that set an indexed column. Their duplicates would otherwise raise. */
 function inOtherChangesets(scene: Scene, { link }: Write, index: Index, done: readonly FileEdit[]): readonly FileEdit[] {
   const schema = schemaOfTable(scene, index.table, link.file);
   const [home] = schema === undefined ? [] : scene.project.sources.homesOf(schema);
@@ -254,7 +257,7 @@ function inOtherChangesets(scene: Scene, { link }: Write, index: Index, done: re
     .flatMap((cast) => editsIn(file, [wrappedIn(file, cast, constraintAt(file, cast), constraintOf(index))]));
 }
 
-/** In the schema's function that makes the changeset, where there is one. */
+/** Adds `unique_constraint` to the write's changeset: in the schema's changeset function if possible, otherwise at the write. */
 function refusing(scene: Scene, { link: { file }, call, index }: Write, unique: Index): readonly FileEdit[] | undefined {
   const changeset = call.args[index] && definitionOf(file, call.args[index]);
   if (changeset?.kind !== 'call' || call.name.endsWith('!')) return undefined;
@@ -274,7 +277,7 @@ function constraintAt(file: FileFacts, near: Expr): string {
   return `${isImported ? '' : `${writtenName(file, near, 'Ecto.Changeset')}.`}unique_constraint`;
 }
 
-/** Beside the migration that names the table, and after the last one there. */
+/** Creates the index's migration in the folder of one that mentions the table, with a version after all existing ones. */
 function migrationOf({ project, paths, now }: Scene, { table, columns, where, name }: Index): Draft['created'] {
   const migrations = paths.flatMap((path) => {
     const [, folder, version] = /^(.*migrations\/)(\d+)_[^/]+\.exs$/.exec(path) ?? [];

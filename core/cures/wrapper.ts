@@ -1,4 +1,6 @@
-/** For a function whose clause heads decide on a stale row: its clauses become private, and a new one reloads the row and calls them. */
+/**
+ * Handles a function whose clause heads match on a stale row: its clauses become private, and a new wrapper reloads the row and calls them.
+ */
 
 import { lastPart } from '../analysis/sources/project-sources';
 import { snakeCaseOf } from '../analysis/values/name-words';
@@ -23,7 +25,7 @@ export function wrapClauses(
   const { scene, file, acts } = setting;
   const heads = [...new Set(file.owners.values())].filter((each) => each.def === def);
   const [first, last] = [heads[0], heads.at(-1)] as [FunctionClause, FunctionClause];
-  // The attributes and the clauses of a callback belong to the public function.
+  // Give up on callbacks, and on attributes between the clauses: both must stay with the public function.
   if (def.callback || /^[ \t]*@(?:impl|doc|spec)\b/m.test(file.text.slice(first.clause.range.end, last.clause.range.start)))
     return undefined;
   const inner = freshName(file, first.clause, `do_${def.name}`);
@@ -60,7 +62,7 @@ export function wrapClauses(
   };
 }
 
-/** A pattern without a struct may be there for `nil`, which has no row to lock, unless it is a map. */
+/** Whether the pattern matches only maps or structs. Any other pattern may accept `nil`, which has no row to lock. */
 const isOnlyRow = (pattern: Expr): boolean =>
   pattern.kind === 'map' || (pattern.kind === 'match' && [pattern.pattern, pattern.value].some(isOnlyRow));
 
@@ -75,7 +77,9 @@ function parameterNames(heads: readonly FunctionClause[]): readonly string[] {
   return names;
 }
 
-/** `defp` is one character longer, and the formatter aligns the further lines of a head with it. */
+/**
+ * Turns a clause into `defp name`, without defaults. Continuation lines of the head move right by one, since `defp` is longer than `def`.
+ */
 function madePrivate(file: FileFacts, { def, clause, nameRange, defaults }: FunctionClause, name: string): readonly TextEdit[] {
   const { start } = clause.range;
   const end = codeRangeOf(clause.body.kind === 'try' ? clause.body.body : clause.body).start;

@@ -35,7 +35,7 @@ export function writeOf(trace: Trace, step: SeenStep): Write | undefined {
   return call && more.length === 0 ? { link, call, index: 2 } : undefined;
 }
 
-/** Undefined where the options are not written out, or have one of these already. */
+/** Appends keyword options to the write. Returns undefined if its options are not a literal list, or already have one of the keys. */
 export function withOptions({ link: { file }, call, index }: Write, options: readonly string[]): TextEdit | undefined {
   const given = call.args[index + 1];
   const text = options.join(', ');

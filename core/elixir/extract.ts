@@ -1,4 +1,4 @@
-/** Text → the facts of one file. */
+/** Parses the text of a file and lowers it to `FileFacts`. */
 
 import type { FileFacts } from './facts';
 import { children, type Expr } from './ir';
@@ -11,7 +11,7 @@ import { step } from './step-budget';
 /** Extracts the facts of a file. Never throws: broken source yields fewer facts. */
 export type Extract = (path: string, text: string, expanding?: Expanding) => FileFacts;
 
-/** Loads the grammar, once per process or worker. `treeOf` may know a tree that was made elsewhere. */
+/** Loads the grammar, once per process or worker. `treeOf` lets the caller supply an already parsed tree. */
 export async function createExtractor(treeOf = (text: string, parse: (text: string) => PackedTree) => parse(text)): Promise<Extract> {
   const { pack } = await loadParser();
   return (path, text, expanding) => extract(treeOf(text, pack), path, text, expanding);
@@ -22,7 +22,7 @@ const extract = (tree: PackedTree, path: string, text: string, expanding?: Expan
 
 export const factsOf = (path: string, text: string, lowered: Lowered): FileFacts => new Facts(path, text, lowered);
 
-/** A class, because V8 keeps an object literal with getters as a hash table, and every question reads this one. */
+/** This is a class because V8 stores an object literal with getters as a hash table, and every query reads this object. */
 class Facts implements FileFacts {
   readonly path: string;
   readonly text: string;
@@ -58,7 +58,7 @@ class Facts implements FileFacts {
     return this.byId;
   }
 
-  /** Most files are only searched for calls: who holds whom is worked out when it is first asked. */
+  /** Computed on first use, since most files are only searched for calls. */
   get parents(): Int32Array {
     this.knownParents ??= parentsOf(this.byId);
     return this.knownParents;
@@ -70,7 +70,7 @@ function parentsOf(exprs: readonly Expr[]): Int32Array {
   for (let id = 0; id < exprs.length; id++) {
     const expr = exprs[id] as Expr;
     switch (expr.kind) {
-      // Of the most frequent kinds no list of children is made.
+      // Fast path: avoid allocating a list of children for the most frequent kinds.
       case 'atom':
       case 'alias':
       case 'variable':

@@ -1,4 +1,7 @@
-/** The facts of one file: plain data that rules read. Questions about where values come from are in `core/analysis/values`. */
+/**
+ * The facts of one file (its modules, functions, calls and IR), and the basic queries that rules run on them.
+ * To find out where a value comes from, use `core/analysis/values`.
+ */
 
 import { answerOf, type Memo, memoOf } from '../incremental/reads';
 import { knownBehaviours } from '../libraries/functions';
@@ -7,67 +10,72 @@ import type { Call, Capture, Clause, Expr } from './ir';
 import type { Brought } from './scope';
 import { step } from './step-budget';
 
-/** `:rpc.call/4`, `GenServer.multi_call/3`; without the arity, any. */
+/** A function as `Module.function/arity`, such as `:rpc.call/4`. Without `/arity`, it matches every arity. */
 export type Mfa = string;
 
 export interface FileFacts {
-  /** With `/`, as the host names it: relative to the project's root where there is one. */
+  /** The file's path with `/` separators, relative to the project's root if there is one. */
   readonly path: string;
   readonly text: string;
   /** Every module of the file, nested ones included, in the order of their `defmodule`. */
   readonly modules: readonly ModuleDef[];
-  /** Code outside of any module: configuration, scripts, `mix.exs` around its module. */
+  /** The code outside any module, as in a config file or a script. */
   readonly script: Expr;
   readonly comments: readonly Comment[];
-  /** Calls by `Module.function`, in the order of the text; calls of unknown module are under `?.function`. */
+  /** All calls, keyed by `Module.function`, in source order. If the module is unknown, the key is `?.function`. */
   readonly calls: ReadonlyMap<string, readonly Call[]>;
-  /** `&Mod.fun/arity` by `Module.function`. */
+  /** All captures of the form `&Mod.fun/arity`, keyed by `Module.function`. */
   readonly captures: ReadonlyMap<string, readonly Capture[]>;
-  /** By `Expr.id`: the id of the expression that directly holds it; -1 at the top of a function clause, module body or script. */
+  /** Maps an `Expr.id` to its parent's id, or to -1 at the root of a function clause, module body or script. See `parentOf`. */
   readonly parents: Int32Array;
-  /** Every expression, to go through them: to read this costs as many steps as there are. One of them is found with `byId`. */
+  /** All expressions, for iteration. Each read charges the step budget for the whole array, so use `byId` to look up a single one. */
   readonly exprs: readonly Expr[];
+  /** The same array as `exprs`, indexed by `Expr.id`. Reading it costs no steps. */
   readonly byId: readonly Expr[];
-  /** By the id of a top expression (function clause or attribute value): the function clause it belongs to. */
+  /**
+   * Maps the id of a root expression (a function's `Clause`, or a parameter's default value) to its function clause. For any other
+   * expression, use `functionClauseOf`.
+   */
   readonly owners: ReadonlyMap<number, FunctionClause>;
-  /** The parser had to skip something: absence proves nothing here. */
+  /** Whether the parser had to skip some code. If so, a rule cannot conclude that something is missing from the file. */
   readonly broken: boolean;
   /** Offset of the first syntax error. */
   readonly errorAt?: number | undefined;
-  /** Offset of the first expression that is nested too deeply to be read. */
+  /** Offset of the first expression that is nested too deeply to analyse. */
   readonly tooDeepAt?: number | undefined;
 }
 
-/** What was lowered at once: the ids of its expressions are dense. */
+/** A module or function clause. Its expressions have consecutive ids, from `ids.start` up to but excluding `ids.end`. */
 export interface Part {
   readonly ids: Range;
 }
 
 export interface ModuleDef extends Part {
-  /** Full name: `App.Cluster.Leader`. */
+  /** The full name, such as `App.Cluster.Leader`. */
   readonly name: string;
   readonly range: Range;
   readonly nameRange: Range;
-  /** `use Module, options`. */
+  /** The module's `use Module, options` directives. */
   readonly uses: readonly { readonly module: string; readonly options?: Expr; readonly range: Range }[];
-  /** From `@behaviour`, and from the `use`d modules whose behaviour is known (`use GenServer`). */
+  /** The behaviours declared with `@behaviour`, or implied by a known `use` such as `use GenServer`. */
   readonly behaviours: readonly string[];
-  /** Every write of each attribute, in order. */
+  /** The values assigned to each module attribute, in source order. */
   readonly attributes: ReadonlyMap<string, readonly Expr[]>;
   readonly functions: readonly FunctionDef[];
   /** Keys of `defstruct`, with their default where one is written. */
   readonly struct?: ReadonlyMap<string, Expr | undefined>;
-  /** Its fields are rows of a database. */
+  /** Whether the module appears to define a database schema: it uses a `….Schema` module, or calls a macro such as Ecto's `schema`. */
   readonly schema: boolean;
   readonly imports: Brought['imports'];
-  /** The aliases that its own body makes. */
+  /** The aliases declared in the module's own body. */
   readonly aliases: Brought['aliases'];
-  /** The functions that macros of the project define in it. */
+  /** The functions that the project's macros inject into this module. */
   readonly inherited: Brought['functions'];
   /** Expressions in the module's body outside of functions: macro calls with blocks, attribute writes. */
   readonly body: readonly Expr[];
 }
 
+/** A function or macro, with all clauses of one name and arity. */
 export interface FunctionDef {
   readonly module: ModuleDef;
   readonly name: string;
@@ -76,7 +84,7 @@ export interface FunctionDef {
   readonly minArity: number;
   readonly kind: 'def' | 'defp' | 'defmacro' | 'defmacrop' | 'defdelegate' | 'defguard';
   readonly clauses: readonly FunctionClause[];
-  /** `GenServer.handle_call/3`, when the module has that behaviour and the name and arity fit. */
+  /** The behaviour callback that this function implements, such as `GenServer.handle_call/3`. */
   readonly callback?: string;
   readonly nameRange: Range;
 }
@@ -88,17 +96,17 @@ export interface FunctionClause extends Part {
   readonly nameRange: Range;
   /** Default values of the parameters, by index. */
   readonly defaults: ReadonlyMap<number, Expr>;
-  /** Written `def f(x), do: …`. */
+  /** Whether the clause uses the keyword form, `def f(x), do: …`. */
   readonly oneLine: boolean;
 }
 
 export interface Comment {
   readonly range: Range;
-  /** With the `#`. */
+  /** The comment's text, including the `#`. */
   readonly text: string;
 }
 
-/** The expressions of a module, a function clause or the whole file, in the order of lowering. */
+/** Returns the expressions of a module, a function clause or the whole file, ordered by id. */
 export function exprsIn(file: FileFacts, about: Part | FileFacts): readonly Expr[] {
   if (!('ids' in about)) return about.exprs;
   const { ids } = about;
@@ -108,7 +116,7 @@ export function exprsIn(file: FileFacts, about: Part | FileFacts): readonly Expr
 
 export const callsIn = (file: FileFacts, part: Part): readonly Call[] => exprsIn(file, part).filter((e) => e.kind === 'call');
 
-/** Calls to any of the functions, in the order of the text; of the whole file, or of one part of it. */
+/** Returns the calls to any of `functions`, in source order. `within` limits the search to a module or function clause. */
 export function callsTo(file: FileFacts, functions: readonly Mfa[], within?: Part): readonly Call[] {
   const found: Call[] = [];
   for (const mfa of functions) {
@@ -126,11 +134,11 @@ export function callsTo(file: FileFacts, functions: readonly Mfa[], within?: Par
   return functions.length > 1 ? found.sort((a, b) => a.range.start - b.range.start || a.id - b.id) : found;
 }
 
-/** The same of a module, without the modules within it. */
+/** Like `callsTo` within a module, but excludes its nested modules. */
 export const ownCallsTo = (file: FileFacts, functions: readonly Mfa[], module: ModuleDef): readonly Call[] =>
   callsTo(file, functions, module).filter((call) => moduleOf(file, call) === module);
 
-/** The index of the first item whose key is not below `least`; they are in the order of their keys. */
+/** Binary search: returns the index of the first item whose key is at least `least`. `items` must be sorted by key. */
 export function firstFrom<Item>(items: readonly Item[], least: number, keyOf: (item: Item) => number): number {
   let [low, high] = [0, items.length];
   while (low < high) {
@@ -141,19 +149,19 @@ export function firstFrom<Item>(items: readonly Item[], least: number, keyOf: (i
   return low;
 }
 
-/** The expression that directly holds `e`, or undefined at the top of a function clause, a module's body or the script. */
+/** Returns the parent of `e`, or undefined at the root of a function clause, module body or script. */
 export function parentOf(file: FileFacts, e: Expr): Expr | undefined {
   step();
   const id = file.parents[e.id];
   return id === undefined || id < 0 ? undefined : file.byId[id];
 }
 
-/** What holds `e`, innermost first. */
+/** Yields the expressions that contain `e`, innermost first. */
 export function* ancestorsOf(file: FileFacts, e: Expr): Generator<Expr> {
   for (let at = parentOf(file, e); at; at = parentOf(file, at)) yield at;
 }
 
-/** The innermost expression of one of the kinds that holds `e`. */
+/** Returns the innermost ancestor of `e` that has one of the given kinds. */
 export function enclosing<Kind extends Expr['kind']>(
   file: FileFacts,
   e: Expr,
@@ -163,7 +171,7 @@ export function enclosing<Kind extends Expr['kind']>(
   return undefined;
 }
 
-/** Each expression around `e`, innermost first, with its part that is or holds `e`. */
+/** Yields each ancestor of `e`, innermost first, paired with its child on the path to `e`. */
 export function* stepsUpFrom(file: FileFacts, e: Expr): Generator<readonly [above: Expr, below: Expr]> {
   for (let below = e, above = parentOf(file, e); above; below = above, above = parentOf(file, above)) yield [above, below];
 }
@@ -171,17 +179,17 @@ export function* stepsUpFrom(file: FileFacts, e: Expr): Generator<readonly [abov
 export const isInGuard = (file: FileFacts, e: Expr): boolean =>
   [...stepsUpFrom(file, e)].some(([above, below]) => above.kind === 'clause' && above.guard === below);
 
-/** Within `&(…)`, which takes neither a second statement nor another capture. */
+/** Whether `e` is inside `&(…)`, where Elixir allows neither a second statement nor another capture. */
 export const isInCapture = (file: FileFacts, e: Expr): boolean =>
   [...ancestorsOf(file, e)].some((above) => above.kind === 'fn' && above.capture);
 
-/** The function clause in which `e` stands; undefined in a module's body or a script. */
+/** Returns the function clause that contains `e`, or undefined in a module body or script. */
 export function functionClauseOf(file: FileFacts, e: Expr): FunctionClause | undefined {
   step();
   return placesOf(file).clauses[e.id];
 }
 
-/** By `Expr.id`. */
+/** The innermost function clause and module around each expression, indexed by `Expr.id`. */
 interface Places {
   readonly clauses: readonly (FunctionClause | undefined)[];
   readonly modules: readonly (ModuleDef | undefined)[];
@@ -190,18 +198,18 @@ interface Places {
 const placesOf = onceFor((file: FileFacts): Places => {
   const clauses = new Array<FunctionClause | undefined>(file.byId.length).fill(undefined);
   const modules = new Array<ModuleDef | undefined>(file.byId.length).fill(undefined);
-  // Modules come before those within them, and clauses after those within them.
+  // Fill from the outside in, so that the innermost wins. Modules are listed outermost first, but clauses innermost first.
   for (const module of file.modules) modules.fill(module, module.ids.start, module.ids.end);
   for (const clause of [...file.owners.values()].reverse()) clauses.fill(clause, clause.ids.start, clause.ids.end);
   return { clauses, modules };
 });
 
-/** Whether the functions of the module are callbacks of a process. */
+/** Whether the module implements a process behaviour, such as `GenServer`. */
 export function isProcess(module: ModuleDef): boolean {
   return module.behaviours.some((behaviour) => knownBehaviours.get(behaviour)?.isProcess);
 }
 
-/** The innermost module that holds `e`. */
+/** Returns the innermost module that contains `e`. */
 export function moduleOf(file: FileFacts, e: Expr): ModuleDef | undefined {
   step();
   return placesOf(file).modules[e.id];
@@ -209,14 +217,14 @@ export function moduleOf(file: FileFacts, e: Expr): ModuleDef | undefined {
 
 const modulesByName = onceFor((file: FileFacts) => groupBy(file.modules, (module) => module.name));
 
-/** Of modules with one name the first counts. */
+/** Returns the first module in the file with this full name. */
 export function findModule(file: FileFacts, name: string | undefined): ModuleDef | undefined {
   return name === undefined ? undefined : modulesByName(file).get(name)?.[0];
 }
 
 const functionsByName = onceFor((module: ModuleDef) => groupBy(module.functions, (def) => def.name));
 
-/** The module's own function that takes `arity` arguments. */
+/** Returns the module's own function that accepts `arity` arguments, taking defaults into account. */
 export function findFunction(module: ModuleDef, name: string, arity: number): FunctionDef | undefined {
   step();
   return functionsByName(module)
@@ -226,10 +234,13 @@ export function findFunction(module: ModuleDef, name: string, arity: number): Fu
 
 export const functionsIn = (file: FileFacts): readonly FunctionDef[] => file.modules.flatMap(({ functions }) => functions);
 
-/** `App.Store.get`. */
+/** Returns the qualified name without the arity, such as `App.Store.get`. */
 export const fullNameOf = ({ module, name }: FunctionDef): string => `${module.name}.${name}`;
 
-/** The same question, answered once for each file, module or function clause that it is about; what else is given must follow from that. */
+/**
+ * Memoizes a function by the identity of its first argument, typically a file, module or function clause. The other arguments are not part
+ * of the cache key, so the first must determine them.
+ */
 export function onceFor<About extends object, Rest extends unknown[], Answer>(
   answer: (about: About, ...rest: Rest) => Answer,
 ): (about: About, ...rest: Rest) => Answer {
@@ -240,11 +251,11 @@ export function onceFor<About extends object, Rest extends unknown[], Answer>(
     if (!memo) known.set(about, (memo = compute(about, rest)));
     return answerOf(memo);
   };
-  // The cache knows a function by its source.
+  // The analysis cache identifies a function by its source text, so expose that of the wrapped function.
   return Object.assign(remembering, { toString: () => String(answer) });
 }
 
-/** The atoms that stand in a module, by their text. */
+/** Returns the values of all atom literals in a module. */
 export const atomsIn = onceFor(
   (module: ModuleDef, file: FileFacts): ReadonlySet<string> =>
     new Set(exprsIn(file, module).flatMap((e) => (e.kind === 'atom' ? [e.value] : []))),
@@ -252,7 +263,7 @@ export const atomsIn = onceFor(
 
 const byStart = onceFor((file: FileFacts) => groupBy(file.exprs, ({ range }) => range.start));
 
-/** The expressions that cover exactly this text. */
+/** Returns the expressions that have exactly this range. */
 export function exprsAt(file: FileFacts, { start, end }: Range): readonly Expr[] {
   return (
     byStart(file)
@@ -266,7 +277,7 @@ const byCallee = onceFor((file: FileFacts) => groupBy([...file.calls.values()].f
 /** The calls whose name begins at an offset. */
 export const callsAt = (file: FileFacts, start: number): readonly Call[] => byCallee(file).get(start) ?? [];
 
-/** Lists of the items with the same key, in their order. */
+/** Groups items by key, preserving their order. */
 export function groupBy<Item, Key>(items: readonly Item[], keyOf: (item: Item) => Key): ReadonlyMap<Key, readonly Item[]> {
   const groups = new Map<Key, Item[]>();
   for (const item of items) addToGroup(groups, keyOf(item), item);
@@ -279,7 +290,7 @@ export function addToGroup<Key, Item>(groups: Map<Key, Item[]>, key: Key, item: 
   else groups.set(key, [item]);
 }
 
-/** `items.flatMap(find)`, for long lists and hot paths: in Node 20 that takes several times as long. */
+/** A replacement for `items.flatMap(find)` on long lists and hot paths. The built-in is several times slower in Node 20. */
 export function collect<Item, Found>(items: readonly Item[], find: (item: Item) => Found | readonly Found[]): Found[] {
   const all: Found[] = [];
   for (let at = 0; at < items.length; at++) {

@@ -1,4 +1,4 @@
-/** Syntax tree → what each piece of the text is, for an editor that has no grammar to colour Elixir with. */
+/** Syntax highlighting from the syntax tree, for editors that have no Elixir grammar. */
 import type { Range } from '../text/positions';
 import type { NodeKind, SyntaxNode, SyntaxTree } from './node';
 import { loadParser } from './parser';
@@ -9,12 +9,12 @@ export interface Highlight extends Range {
   readonly kind: HighlightKind;
 }
 
-/** Sorted and disjoint. Never throws: broken source has fewer highlights. */
+/** Returns sorted, non-overlapping highlights. Never throws: broken source yields fewer highlights. */
 export type Highlighter = (text: string) => readonly Highlight[];
 
 const highlightKinds = ['atom', 'attribute', 'comment', 'function', 'keyword', 'module', 'number', 'string', 'variable'] as const;
 
-/** Nodes that are of one kind wherever no child is of another. */
+/** The highlight for each kind of literal node. A child node, such as an interpolation, can override it. */
 const literalKinds: Partial<Record<NodeKind, HighlightKind>> = {
   alias: 'module',
   atom: 'atom',
@@ -34,7 +34,7 @@ const literalKinds: Partial<Record<NodeKind, HighlightKind>> = {
 
 const definitions: ReadonlySet<string> = new Set('def defp defmacro defmacrop defguard defguardp defdelegate defn defnp'.split(' '));
 
-/** Macros and special forms that read as keywords where they are called. */
+/** Macros and special forms whose calls are highlighted as keywords. */
 const keywordCalls: ReadonlySet<string> = new Set([
   ...definitions,
   ...'defmodule defprotocol defimpl defstruct defexception defoverridable alias import require use'.split(' '),
@@ -46,7 +46,7 @@ const documentation: ReadonlySet<string> = new Set(['doc', 'moduledoc', 'typedoc
 /** The tree has no nodes for reserved words: they are in the text between the children of a node. */
 const reservedWord = /\b(?:after|and|catch|do|else|end|fn|in|not|or|rescue|when)\b/g;
 
-/** Gives a node the kind that follows from its position: an identifier is a variable unless it is called or defined. The first one counts. */
+/** Sets a node's highlight from its context, such as `function` for an identifier that is called. The first assignment wins. */
 type Assign = (node: SyntaxNode | undefined, kind: HighlightKind) => void;
 
 export async function createHighlighter(): Promise<Highlighter> {

@@ -1,29 +1,33 @@
 /**
- * Elixir as it means, not as it is written: the intermediate representation that facts and rules read.
+ * The intermediate representation (IR) that rules read: a simplified Elixir AST in which equivalent spellings look the same. For example,
+ * `x |> Store.get()` and `apply(App.Store, :get, [x])` are both a `Call` to `App.Store.get`.
  *
- * Desugared already: pipes, captures, aliases, imports, `__MODULE__`, `apply/3` with literals, `do`/`do:`. Code that never runs
- * (docs, comments, quoted code, type specs) is not here. Every expression carries its range in the text.
+ * Lowering (`lower.ts`) resolves pipes, captures, aliases, imports, `__MODULE__`, `apply/3` with literals and `do:` keywords. It omits
+ * docs, comments, type specs and the contents of `quote`. Every expression has its range in the source text.
  */
 
 import { limits } from '../text/limits';
 import type { Range } from '../text/positions';
 
 /**
- * Deeper nesting than this is not code that a person wrote: real files reach 60. It also bounds the recursion here and in every walk of the IR,
- * which must leave room on the stack of a browser's worker.
+ * The maximum nesting depth of expressions; real files reach about 60. It bounds the recursion of every IR traversal, which must fit on the
+ * stack of a browser worker.
  */
 export const depthLimit = limits.nesting.most;
 
-/** Fields that an expression may lack are there all the same, as undefined: objects of one kind have one shape, which keeps reading them fast. */
+/**
+ * The fields of every expression. Set optional fields to undefined rather than omitting them: property access is faster when all objects of
+ * a kind have the same shape.
+ */
 interface Base {
-  /** Dense within one file, in the order of lowering. */
+  /** The expression's index in `FileFacts.byId`. Ids are assigned in the order of lowering. */
   readonly id: number;
   readonly range: Range;
 }
 
 export interface Atom extends Base {
   readonly kind: 'atom';
-  /** Without the colon; `nil`, `true` and `false` are atoms too. */
+  /** The atom's text without the colon. `nil`, `true` and `false` are atoms too. */
   readonly value: string;
 }
 /** A module: `name` is the full name with aliases and nesting resolved (`App.Time`). */
@@ -49,7 +53,7 @@ export interface Sigil extends Base {
 }
 export interface Variable extends Base {
   readonly kind: 'variable';
-  /** Placeholders of captures are named `&1`, `&2`, … */
+  /** The variable's name. Capture placeholders are variables too, named `&1`, `&2`, … */
   readonly name: string;
 }
 /** A read of a module attribute, `@name`. */
@@ -70,9 +74,9 @@ export interface List extends Base {
   readonly kind: 'list';
   /** Entries of a keyword list are `Pair`s, with atoms as keys. */
   readonly items: readonly Expr[];
-  /** Of `[head | tail]`. */
+  /** The `tail` in `[head | tail]`. */
   readonly tail?: Expr | undefined;
-  /** A keyword list written without brackets, as last argument. */
+  /** Whether this is a keyword list without brackets, as in `f(x, key: 1)`. */
   readonly bare?: boolean | undefined;
 }
 export interface Pair extends Base {
@@ -85,9 +89,10 @@ export interface MapExpr extends Base {
   readonly pairs: readonly Pair[];
   /** The module of `%Struct{}`, or a variable in a pattern. */
   readonly struct?: Expr | undefined;
-  /** Of `%{base | key: value}`. */
+  /** The `base` in `%{base | key: value}`. */
   readonly base?: Expr | undefined;
 }
+/** A binary operator such as `+` or `and`. `=`, `<-` and `|>` become `Match`, `Arrow` and `Call` instead. For `<<…>>`, see `Bitstring`. */
 export interface Binary extends Base {
   readonly kind: 'binary';
   readonly operator: string;
@@ -110,42 +115,43 @@ export interface Field extends Base {
   readonly subject: Expr;
   readonly name: string;
 }
-/** `subject[key]`. */
+/** A bracket lookup, `subject[key]`. */
 export interface Access extends Base {
   readonly kind: 'access';
   readonly subject: Expr;
   readonly key: Expr;
 }
+/** A call of a named function or macro. */
 export interface Call extends Base {
   readonly kind: 'call';
   /**
-   * `GenServer`, `:rpc`, `App.Store`; `Kernel` for functions that Elixir imports by itself; the enclosing module for its own
-   * functions; undefined where it is not known: a dynamic receiver, or a name that only a `use`d or imported module may define.
+   * The resolved module, such as `GenServer`, `:rpc` or `App.Store`. It is `Kernel` for auto-imported functions, and the enclosing module
+   * for that module's own functions. Undefined if unknown: the receiver is dynamic, or the name may come from a `use` or `import`.
    */
   readonly module?: string | undefined;
   readonly name: string;
-  /** With the left side of a pipe as the first one; a bare keyword list is one argument. */
+  /** The arguments, starting with the left side of `|>` in a piped call. A keyword list without brackets is one argument. */
   readonly args: readonly Expr[];
-  /** What is written as the function: `:rpc.call`, `Store.get`, `send`. */
+  /** The range of the function's name as written, including its module: `:rpc.call`, `Store.get`, `send`. */
   readonly callee: Range;
-  /** The receiver of a remote call where it is not a literal module. */
+  /** The expression before the dot if it does not resolve to a module, such as `repo` in `repo.all(query)`. */
   readonly receiver?: Expr | undefined;
-  /** The first argument came through `|>`. */
+  /** Whether the first argument is passed with `|>`. */
   readonly piped: boolean;
-  /** Written without a module: a local, imported or Kernel function. */
+  /** Whether the call is written without a module: a local, imported or Kernel function. */
   readonly local: boolean;
-  /** The range between the parentheses, both excluded; absent when there are none. */
+  /** The range inside the parentheses, or undefined if the call has none. */
   readonly parens?: Range | undefined;
-  /** Written as `apply(Module, :function, [arguments])`. */
+  /** Whether the call is indirect: written as `apply(Module, :function, [arguments])`, or generated by `defdelegate`. */
   readonly applied?: boolean | undefined;
-  /** Of a call that an expanded wrapper makes: the module of that wrapper. */
+  /** If this call was inlined from a wrapper: the module that defines the wrapper. */
   readonly writtenIn?: string | undefined;
-  /** For the operation of an inlined wrapper, the call that it replaced. That call is not part of the IR. */
+  /** If this is the main operation of an inlined wrapper: the original call to the wrapper, which is no longer in the IR. */
   readonly replaces?: Call | undefined;
-  /** Blocks of a macro that is not one of the branches below: `do`, `else`, … */
+  /** The `do`, `else`, … blocks of a macro call. Forms such as `if`, `case` and `with` are not calls, and have their own types below. */
   readonly blocks?: readonly Block[] | undefined;
 }
-/** `&Mod.fun/2`. */
+/** A capture of a named function, `&Mod.fun/2`. A capture with placeholders, `&(&1 + 1)`, is an `Fn`. */
 export interface Capture extends Base {
   readonly kind: 'capture';
   readonly module?: string | undefined;
@@ -153,7 +159,7 @@ export interface Capture extends Base {
   readonly name: string;
   readonly arity: number;
 }
-/** `fun.(args)`. */
+/** A call of an anonymous function, `fun.(args)`. */
 export interface Apply extends Base {
   readonly kind: 'apply';
   readonly fun: Expr;
@@ -167,7 +173,7 @@ export interface Match extends Base {
 export interface Block extends Base {
   readonly kind: 'block';
   readonly body: readonly Expr[];
-  /** Of a block given to a call: `do`, `else`, `rescue`, `catch`, `after`. */
+  /** For a block in `Call.blocks`, its keyword: `do`, `else`, `rescue`, `catch` or `after`. */
   readonly keyword?: string | undefined;
 }
 /** One clause of `fn`, `case`, `receive`, `rescue`, …: patterns, guard, body. */
@@ -180,7 +186,7 @@ export interface Clause extends Base {
 export interface Fn extends Base {
   readonly kind: 'fn';
   readonly clauses: readonly Clause[];
-  /** Written with `&`: the parameters are `&1`, `&2`, … */
+  /** Whether the function is written as `&(…)`. Its parameters are then `&1`, `&2`, … */
   readonly capture: boolean;
 }
 export interface Case extends Base {
@@ -190,10 +196,10 @@ export interface Case extends Base {
 }
 export interface Cond extends Base {
   readonly kind: 'cond';
-  /** The condition of each clause stands in `patterns[0]`. */
+  /** Each clause has its condition in `patterns[0]`. */
   readonly clauses: readonly Clause[];
 }
-/** `if` and `unless`: of `unless` the branches are swapped already, so `consequent` runs when the condition is truthy. */
+/** An `if` or `unless`. The branches of `unless` are swapped, so `consequent` always runs when the condition is truthy. */
 export interface If extends Base {
   readonly kind: 'if';
   readonly condition: Expr;
@@ -208,6 +214,7 @@ export interface Arrow extends Base {
   readonly guard?: Expr | undefined;
   readonly value: Expr;
 }
+/** A `with`. `steps` are the expressions before `do`, and `otherwise` has the `else` clauses. */
 export interface With extends Base {
   readonly kind: 'with';
   readonly steps: readonly Expr[];
@@ -219,6 +226,7 @@ export interface Receive extends Base {
   readonly clauses: readonly Clause[];
   readonly after?: { readonly timeout: Expr; readonly body: Expr } | undefined;
 }
+/** A `try`, or a function body with `rescue`, `catch`, `else` or `after`. `otherwise` has the `else` clauses. */
 export interface Try extends Base {
   readonly kind: 'try';
   readonly body: Expr;
@@ -231,17 +239,17 @@ export interface For extends Base {
   readonly kind: 'for';
   /** Generators are `Arrow`s, the rest are filters and matches. */
   readonly steps: readonly Expr[];
-  /** `into:`, `reduce:`, `uniq:`. */
+  /** The options `into:`, `reduce:` and `uniq:`. */
   readonly options: readonly Pair[];
   readonly body: Expr;
-  /** Of `reduce:`, whose body is clauses. */
+  /** The `acc -> …` clauses of a comprehension with `reduce:`, whose `body` is then empty. */
   readonly clauses: readonly Clause[];
 }
-/** Quoted code: opaque, it does not run here. */
+/** A `quote` block. Its contents are omitted, because they do not run here. */
 export interface Quote extends Base {
   readonly kind: 'quote';
 }
-/** What could not be understood: broken source, or nesting deeper than the limit. */
+/** Code that could not be lowered, such as a syntax error, an interpolated atom or nesting beyond `depthLimit`. */
 export interface Unknown extends Base {
   readonly kind: 'unknown';
   readonly children: readonly Expr[];
@@ -283,7 +291,7 @@ export type Expr =
   | Quote
   | Unknown;
 
-/** The direct parts of an expression, in the order in which Elixir evaluates them; patterns are included, before what they guard. */
+/** Returns the direct children of an expression in evaluation order. Patterns are included, before their guard and body. */
 export function children(e: Expr): readonly Expr[] {
   switch (e.kind) {
     case 'string':
@@ -347,7 +355,7 @@ export function children(e: Expr): readonly Expr[] {
   }
 }
 
-/** `e` and everything below it, parents first. */
+/** Yields `e` itself and all its descendants, in pre-order. */
 export function* descendants(e: Expr): Generator<Expr> {
   const stack: Expr[] = [e];
   for (let next = stack.pop(); next; next = stack.pop()) {
@@ -357,28 +365,28 @@ export function* descendants(e: Expr): Generator<Expr> {
   }
 }
 
-/** The calls among `e` and its parts, parents first. */
+/** Returns all calls in `e`, including `e` itself, in pre-order. */
 export const callsBelow = (e: Expr): readonly Call[] => [...descendants(e)].filter((part) => part.kind === 'call');
 
-/** The value of a keyword list's or map's atom key. */
+/** Returns the value for an atom key in a literal keyword list or map. */
 export function keywordValue(e: Expr | undefined, key: string): Expr | undefined {
   return keywordPair(e, key)?.value;
 }
 
-/** The pair of a keyword list's or map's atom key. */
+/** Like `keywordValue`, but returns the whole `key: value` pair. */
 export function keywordPair(e: Expr | undefined, key: string): Pair | undefined {
   for (const pair of pairsOf(e)) if (pair.key.kind === 'atom' && pair.key.value === key) return pair;
   return undefined;
 }
 
-/** The pairs of a keyword list (also the keyword tail of a list) or a map; none for anything else. */
+/** Returns the key-value pairs of a literal list or map, and an empty array for anything else. */
 export function pairsOf(e: Expr | undefined): readonly Pair[] {
   if (e?.kind === 'map') return e.pairs;
   if (e?.kind === 'list') return e.items.filter((item): item is Pair => item.kind === 'pair');
   return [];
 }
 
-/** The text of a plain string or charlist without interpolation. */
+/** Returns the text of a string, charlist or sigil. Undefined if it has interpolation, or if `e` is anything else. */
 export function stringValue(e: Expr | undefined): string | undefined {
   if (e?.kind === 'sigil') return e.parts.length === 0 ? e.text : undefined;
   if (e?.kind !== 'string' && e?.kind !== 'charlist') return undefined;
@@ -391,57 +399,58 @@ export const isAlias = (e: Expr | undefined, name: string): boolean => e?.kind =
 
 export const isVariable = (e: Expr | undefined, name: string | undefined): boolean => e?.kind === 'variable' && e.name === name;
 
-/** `_` or `_name`. */
+/** Whether `e` is a variable named `_` or `_name`. */
 export const isUnderscored = (e: Expr | undefined): boolean => e?.kind === 'variable' && e.name.startsWith('_');
 
 export const isEmptyList = (e: Expr | undefined): boolean => e?.kind === 'list' && e.items.length === 0 && !e.tail;
 
-/** The value of `e` where it is the pair `key: value`. */
+/** Returns the value if `e` is a pair with the atom key `key`. */
 export const valueOfPair = (e: Expr | undefined, key: string): Expr | undefined =>
   e?.kind === 'pair' && isAtom(e.key, key) ? e.value : undefined;
 
-/** None for anything but a tuple, or for one of another size. */
+/** Returns the elements of a tuple. Empty if `e` is not a tuple, or does not have the given `size`. */
 export const tupleItems = (e: Expr | undefined, size?: number): readonly Expr[] =>
   e?.kind === 'tuple' && (size === undefined || e.items.length === size) ? e.items : [];
 
 export const statementsOf = (body: Expr): readonly Expr[] => (body.kind === 'block' ? body.body : [body]);
 
-/** Undefined for a block of several statements, or of none. */
+/** Returns the only statement of a body, or undefined if it has several or none. */
 export const soleStatementOf = (body: Expr): Expr | undefined =>
   body.kind !== 'block' ? body : body.body.length === 1 ? body.body[0] : undefined;
 
+/** Returns the clause of an anonymous function that has exactly one, without a guard. */
 export const onlyClauseOf = (fun: Expr | undefined): Clause | undefined =>
   fun?.kind === 'fn' && fun.clauses.length === 1 && !fun.clauses[0]?.guard ? fun.clauses[0] : undefined;
 
-/** What an `if` or a `case` branches on. */
+/** Returns the condition of an `if`, or the subject of a `case`. */
 export const conditionOf = (e: Expr): Expr | undefined => (e.kind === 'if' ? e.condition : e.kind === 'case' ? e.subject : undefined);
 
-/** The sides of a comparison, and the same the other way round. */
+/** Returns `[left, right]` and `[right, left]`, for matching an operator's operands in either order. */
 export const bothOrders = ({ left, right }: { readonly left: Expr; readonly right: Expr }): readonly (readonly [Expr, Expr])[] => [
   [left, right],
   [right, left],
 ];
 
-/** What stands to the right of each `<-`. */
+/** Returns the right-hand side of each `<-`. */
 export const arrowValuesOf = ({ steps }: With | For): readonly Expr[] => steps.flatMap((step) => (step.kind === 'arrow' ? step.value : []));
 
-/** `Enum.map` of a call or a capture; empty for anything else. */
+/** Returns `Module.function` for a call or capture (`undefined.function` if the module is unknown), and `''` for anything else. */
 export const calledName = (e: Expr): string => (e.kind === 'call' || e.kind === 'capture' ? `${e.module}.${e.name}` : '');
 
-/** A comprehension, or a call of `Enum` or `Stream`. */
+/** Whether `e` is a `for`, or a call to `Enum` or `Stream`. */
 export const isEnumeration = (e: Expr): boolean => e.kind === 'for' || (e.kind === 'call' && /^(?:Enum|Stream)$/.test(e.module ?? ''));
 
-/** Whether `e` or a part of it is of one of the kinds. */
+/** Whether `e` or any of its descendants has one of the given kinds. */
 export function hasPart(e: Expr, ...kinds: readonly Expr['kind'][]): boolean {
   for (const { kind } of descendants(e)) if (kinds.includes(kind)) return true;
   return false;
 }
 
-/** The atom that a tuple begins with: `error` of `{:error, reason}`. */
+/** Returns the leading atom of a tuple: `error` for `{:error, reason}`. */
 export function tagOf(e: Expr | undefined): string | undefined {
   const tag = e?.kind === 'tuple' ? e.items[0] : undefined;
   return tag?.kind === 'atom' ? tag.value : undefined;
 }
 
-/** `error` of `:error` too. */
+/** Like `tagOf`, but also accepts a bare atom: `error` for both `:error` and `{:error, reason}`. */
 export const atomOrTagOf = (e: Expr | undefined): string | undefined => (e?.kind === 'atom' ? e.value : tagOf(e));

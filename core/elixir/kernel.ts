@@ -1,4 +1,4 @@
-/** What Elixir brings into every module without being asked. */
+/** The names that Elixir imports into every module automatically. */
 
 /** Functions and macros of `Kernel` that code calls without a module; special forms and definitions are not here. */
 export const kernelFunctions: ReadonlySet<string> = new Set(
@@ -10,5 +10,5 @@ export const kernelFunctions: ReadonlySet<string> = new Set(
   ).split(' '),
 );
 
-/** Of these, the ones without arguments that are often written without parentheses. */
+/** Zero-arity Kernel functions that are often written without parentheses. */
 export const bareKernelFunctions: ReadonlySet<string> = new Set(['node', 'self', 'make_ref']);

@@ -1,8 +1,8 @@
 /**
- * Syntax tree → IR and definitions, in one walk. After it, nothing knows a tree node. Here is what each kind of node becomes; `lowering/` has a file
- * for each part of the language.
+ * Lowers a syntax tree to the IR and its definitions in one pass, so that the analysis needs no syntax nodes. This file dispatches on the
+ * node kind; `lowering/` has a file for each part of the language.
  *
- * Never throws on any input: what is broken, or nested too deeply, becomes `unknown`.
+ * Never throws: code that is broken or nested too deeply becomes `unknown`.
  */
 
 import type { FileFacts } from './facts';

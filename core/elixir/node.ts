@@ -1,28 +1,28 @@
-/** A node of the syntax tree as lowering needs it: plain data, so that reading it costs nothing more. */
+/** The syntax tree as plain objects, which lowering can read without calling into WebAssembly. */
 
-/** The kinds of nodes that lowering tells apart; `other` is any other one, broken text among them. */
+/** The node kinds that lowering distinguishes. `other` covers the rest, including syntax errors. */
 export type NodeKind = (typeof nodeKinds)[number];
 
 export interface SyntaxNode {
   readonly kind: NodeKind;
-  /** As in `Range`. */
+  /** `start` and `end` are offsets in the text, as in `Range`. */
   readonly start: number;
   readonly end: number;
-  /** Named children without comments, which may stand anywhere. */
+  /** The named children. Comments can appear anywhere, so they are kept separately in `SyntaxTree.comments`. */
   readonly kids: readonly SyntaxNode[];
 }
 
 export interface SyntaxTree {
   readonly root: SyntaxNode;
-  /** In the order of the text. */
+  /** All comments, in source order. */
   readonly comments: readonly SyntaxNode[];
-  /** The parser had to skip or to invent something. */
+  /** Whether the parser had to recover from a syntax error. */
   readonly broken: boolean;
-  /** Where it first had to. */
+  /** The offset of the first syntax error. */
   readonly errorAt?: number;
 }
 
-/** As the grammar names them. */
+/** The node type names of the tree-sitter grammar, plus `other`. */
 export const nodeKinds = [
   'access_call',
   'after_block',

@@ -8,10 +8,10 @@ import { createReader, type PackedTree, type Subtrees, unpack, type Walker } fro
 import elixir from './tree-sitter-elixir/grammar.wasm';
 
 export interface ElixirParser {
-  /** The syntax of a text. Any text has one: what is not Elixir is in nodes of another kind. */
+  /** Parses any text. Invalid code ends up in nodes of kind `other`. */
   read(text: string): SyntaxTree;
   pack(text: string): PackedTree;
-  /** The library's tree of a text, which the caller deletes. */
+  /** Returns the raw tree-sitter tree. The caller must `delete()` it. */
   parse(text: string): Tree;
 }
 
@@ -23,7 +23,7 @@ interface Parsed {
 
 type Change = ReturnType<typeof changeBetween>;
 
-/** Characters at the end of a text that are always parsed anew: a missing `end` shows there. */
+/** The number of characters at the end of a text that are always reparsed, because a missing `end` is detected there. */
 const tailLength = 200;
 
 /** Separators that Elixir accepts and the grammar does not: in `%{map | key: 1,}`, a `;` before `end`, a line break after `fn (`. */
@@ -48,7 +48,7 @@ async function load(): Promise<ElixirParser> {
   const language = await Language.load(elixir());
   const parser = new Parser();
   parser.setLanguage(language);
-  // The library makes of the object that it is given the module, with all functions of it.
+  // `Parser.init` has turned `module` into the WebAssembly module, with all its exported functions.
   const readTree = createReader(module as unknown as Walker, language);
 
   function parse(text: string): Tree {
@@ -57,10 +57,10 @@ async function load(): Promise<ElixirParser> {
     return tree;
   }
 
-  /** The last text that had no error: after a keystroke most of its tree still holds. */
+  /** The last text without syntax errors, whose tree is reused for incremental parsing. */
   let last: Parsed | undefined;
 
-  /** Parses a text with the nodes of `old` that stand outside of the change and of the text's tail. Undefined if `options` ended that. */
+  /** Parses incrementally, reusing the nodes of `old` outside the change and the text's tail. Returns undefined if `options` cancels it. */
   function reparse(old: Parsed, text: string, { start, oldEnd, newEnd }: Change, options?: ParseOptions): Tree | undefined {
     const edited = old.tree.copy();
     const points = {
@@ -80,8 +80,8 @@ async function load(): Promise<ElixirParser> {
   }
 
   /**
-   * How the parser gets over an error depends on the old nodes beside it, and findings must not. So the definitions around the change are parsed anew,
-   * and all after it unless the errors end there.
+   * Parses a small edit of `last` incrementally, or returns undefined. Error recovery depends on which old nodes are reused, and findings
+   * must not. So the definitions around the change are reparsed, as is the rest of the file if the errors extend beyond them.
    */
   function parseEdited(text: string): Tree | undefined {
     if (!last) return undefined;
@@ -103,7 +103,7 @@ async function load(): Promise<ElixirParser> {
   }
 
   function pack(given: string): PackedTree {
-    // The grammar knows no byte order mark; a space keeps every offset.
+    // The grammar rejects a byte order mark. Replacing it with a space preserves all offsets.
     const text = given.charCodeAt(0) === 0xfeff ? ` ${given.slice(1)}` : given;
     const syntax = packAsWritten(text);
     if (!syntax.broken) return syntax;
@@ -125,11 +125,11 @@ async function load(): Promise<ElixirParser> {
   return { parse, pack, read: (text) => unpack(pack(text)) };
 }
 
-/** Ends a parse that hardly reuses the nodes between these offsets: then an error reaches far. */
+/** Returns options that cancel a parse if it reuses few nodes between these offsets, a sign of a far-reaching error. */
 function whileReusing(start: number, end: number): ParseOptions {
   let steps = 0;
   return {
-    // It is called once in 100 steps of the parser, which without reuse is every 200 characters. Its offset is in bytes of UTF-16.
+    // Called every 100 parser steps, or about every 200 characters without reuse. `currentOffset` is in bytes of UTF-16.
     progressCallback({ currentOffset }) {
       const offset = currentOffset / 2;
       return offset > start && offset < end && ++steps > 15 + (offset - start) / 800;
@@ -137,7 +137,7 @@ function whileReusing(start: number, end: number): ParseOptions {
   };
 }
 
-/** 0 without errors. A token that is missing at the end of the code does not count. */
+/** Returns the end offset of the last syntax error, or 0 if there is none. Ignores a missing token at the end of the code. */
 function endOfErrors(root: Node, endOfCode: number): number {
   let end = 0;
   const pending = root.hasError ? [root] : [];
@@ -156,7 +156,7 @@ function isDefinitionAt(text: string, lineStart: number): boolean {
   return definition.test(text);
 }
 
-/** The start of the last line before that of the offset which begins with `def`; 0 if there is none. */
+/** Returns the start of the nearest `def` or `defp` line above the line of `offset`, or 0 if there is none. */
 function definitionBefore(text: string, offset: number): number {
   for (let end = text.lastIndexOf('\n', offset - 1); end > 0; ) {
     end = text.lastIndexOf('\n', end - 1);
@@ -165,7 +165,7 @@ function definitionBefore(text: string, offset: number): number {
   return 0;
 }
 
-/** The start of the first such line after the offset; the end of the text if there is none. */
+/** Returns the start of the first `def` or `defp` line after `offset`, or the text's length if there is none. */
 function definitionAfter(text: string, offset: number): number {
   for (let end = text.indexOf('\n', offset); end >= 0; end = text.indexOf('\n', end + 1)) if (isDefinitionAt(text, end + 1)) return end + 1;
   return text.length;

@@ -1,10 +1,13 @@
-/** What kept an Elixir file from being understood in full. */
+/** Diagnoses why an Elixir file could not be fully analysed. */
 import type { ReadProblem } from '../text/problem';
 import { matchDelimiters } from './delimiters';
 import type { FileFacts } from './facts';
 import { depthLimit } from './ir';
 
-/** Whether a text that no rule needs has to be parsed all the same. A delimiter is up to four levels of expressions. */
+/**
+ * Cheaply tests for unbalanced delimiters or excessive nesting, so that such a file is parsed even if no rule needs it. One delimiter can
+ * account for up to four levels of expressions.
+ */
 export function looksBroken(text: string): boolean {
   const { problem, depth } = matchDelimiters(text);
   return problem !== undefined || depth * 4 > depthLimit;
@@ -16,12 +19,12 @@ export function elixirProblemOf({ path, text, broken, errorAt = 0, tooDeepAt }: 
     return { kind: 'limit', at: tooDeepAt, cause: `expressions are nested deeper than the limit of ${depthLimit} levels` };
   }
   if (isTemplate(path, text)) return { kind: 'template', at: text.indexOf('<%'), cause: 'an EEx template' };
-  // With balanced delimiters the fault may be the grammar's.
+  // If the delimiters are balanced, the code may be valid and our grammar incomplete.
   const cause = 'syntax error, or syntax that Netsplit does not support';
   return matchDelimiters(text).problem ?? { kind: 'syntax', at: errorAt, cause };
 }
 
-/** Generators keep templates under the name of the file that they produce. Compiled code in `lib` has EEx only in its strings. */
+/** Whether the file is an EEx template of a generator, which may have an `.ex` name. Ordinary code has EEx tags only inside strings. */
 function isTemplate(path: string, text: string): boolean {
   if (!text.includes('<%') || !text.includes('%>')) return false;
   return /(?:^|\/)(?:priv|\w*templates?)\//.test(path) || /^(?:defmodule [\w.]*)?<%/m.test(text);

@@ -1,21 +1,21 @@
 /**
- * Tree in WebAssembly → plain nodes, in one walk.
+ * Copies a tree-sitter tree out of WebAssembly memory into plain nodes, in one pass.
  *
- * The library's own objects copy four words into the WebAssembly memory and as many out of it for every property of every node, which took as
- * long as half of the parsing. Here one cursor stays in that memory for the whole walk, and only numbers cross. This relies on what the library
- * does not document, so its version is pinned, and `test/unit/syntax.test.ts` compares the nodes with those that the library returns.
+ * The library's node objects copy four words into and out of that memory on every property access, which costs half as much as parsing.
+ * Here a single cursor stays in WebAssembly memory, and only numbers cross. This uses undocumented functions, so the library's version is
+ * pinned, and `test/unit/syntax.test.ts` compares the result with its public API.
  */
 import type { Language, Tree } from 'web-tree-sitter';
 import { type NodeKind, nodeKinds, type SyntaxNode, type SyntaxTree } from './node';
 
-/** What the walk uses of the library's WebAssembly module; the argument is always the tree's address, the cursor is in the transfer buffer. */
+/** The WebAssembly exports used to walk a tree. Each takes the tree's address; the cursor is kept in tree-sitter's transfer buffer. */
 export interface Walker {
   /** Puts the root into the transfer buffer. */
   _ts_tree_root_node_wasm(tree: number): void;
-  /** Makes a cursor of the node in the transfer buffer, and puts it there. */
+  /** Replaces the node in the transfer buffer with a cursor at that node. */
   _ts_tree_cursor_new_wasm(tree: number): void;
   _ts_tree_cursor_delete_wasm(tree: number): void;
-  /** The moves return 1 when there was somewhere to go. */
+  /** The `goto` functions return 1 if the cursor moved. */
   _ts_tree_cursor_goto_first_child_wasm(tree: number): number;
   _ts_tree_cursor_goto_next_sibling_wasm(tree: number): number;
   _ts_tree_cursor_goto_parent_wasm(tree: number): number;
@@ -28,26 +28,29 @@ export interface Walker {
 /** Reads a whole tree, which may be deleted afterwards. */
 export type Read = (tree: Tree, reuse?: Reuse) => PackedTree;
 
-/** By the id of a block or of arguments: its packed nodes. Trees that share a subtree have the same id for it, for as long as one of them exists. */
+/**
+ * The packed nodes of `do` blocks and argument lists, by tree-sitter node id. A subtree shared between trees keeps its id while one of them
+ * is alive.
+ */
 export type Subtrees = Map<number, Int32Array>;
 
-/** For a tree that was parsed with the nodes of an earlier one. */
+/** Lets the reader copy unchanged subtrees after an incremental parse. */
 export interface Reuse {
-  /** Of the earlier tree, which must not have been deleted. */
+  /** The subtrees of the previous tree, which must not have been deleted. */
   readonly known: Subtrees;
-  /** Is filled with those of this one. */
+  /** Receives the subtrees of the new tree. */
   readonly found: Subtrees;
 }
 
 /** A tree that can be handed to another thread. */
 export interface PackedTree {
-  /** Children before their parent, three numbers each: the number of children with the index in `nodeKinds` as its last byte, start, end. */
+  /** The nodes in post-order, three numbers each: `childCount << 8 | kind`, start and end. `kind` is an index into `nodeKinds`. */
   readonly nodes: Int32Array<ArrayBuffer>;
   readonly broken: boolean;
   readonly errorAt?: number;
 }
 
-/** Tokens of the grammar, below which nothing is. */
+/** Node kinds that never have children. */
 const tokens: ReadonlySet<NodeKind> = new Set([
   'identifier',
   'alias',
@@ -136,7 +139,7 @@ export function createReader(walker: Walker, language: Language): Read {
           walker._ts_tree_cursor_delete_wasm(address);
           const broken = tree.rootNode.hasError;
           const all = nodes.slice(0, length);
-          // The caller may hand `all` to another thread.
+          // Keep a copy, because the caller may transfer `all` to another thread.
           const kept = spans.length > 0 ? all.slice() : all;
           for (const [id, from, to] of spans) reuse?.found.set(id, kept.subarray(from, to));
           return { nodes: all, broken, ...(broken && { errorAt: firstErrorIn(tree) }) };
@@ -150,7 +153,9 @@ export function createReader(walker: Walker, language: Language): Read {
   };
 }
 
-/** The last token of the first error: an error node may begin with whole definitions, which are not at fault. */
+/**
+ * Returns the offset of the last token in the first error node. The node's start would mislead, since it may begin with valid definitions.
+ */
 function firstErrorIn(tree: Tree): number {
   for (let node = tree.rootNode; ; ) {
     const inner = node.children.find((child) => child.hasError);
@@ -161,7 +166,7 @@ function firstErrorIn(tree: Tree): number {
 
 export function unpack({ nodes, broken, errorAt }: PackedTree): SyntaxTree {
   const comments: SyntaxNode[] = [];
-  /** The first `count` of them wait for their parents. */
+  /** A stack, of height `count`, of the nodes whose parent has not been read yet. */
   const pending: SyntaxNode[] = [];
   let count = 0;
   for (let at = 0; at < nodes.length; at += 3) {
@@ -180,7 +185,7 @@ export function unpack({ nodes, broken, errorAt }: PackedTree): SyntaxTree {
   return { root: pending[0] as SyntaxNode, comments, broken, ...(errorAt !== undefined && { errorAt }) };
 }
 
-/** By the number of the type; absent for what has no name: operators, brackets, `do`, `end`. */
+/** Maps tree-sitter type ids to indexes in `nodeKinds`. Anonymous nodes (operators, brackets, `do`, `end`) map to undefined. */
 function kindsByType(language: Language): readonly (number | undefined)[] {
   const known = new Map<string, number>(nodeKinds.map((kind, index) => [kind, index]));
   return language.types.map((name, type) => (language.nodeTypeIsNamed(type) ? (known.get(name) ?? other) : undefined));

@@ -1,4 +1,4 @@
-/** Copies of the IR in which some expressions are replaced. Offsets stay those of the written text. */
+/** Copies the IR with some expressions replaced. Ranges still refer to the original source. */
 
 import { factsOf } from './extract';
 import { addToGroup, type FileFacts, type FunctionClause, type FunctionDef, type ModuleDef, type Part } from './facts';
@@ -6,7 +6,7 @@ import type { Call, Capture, Expr, Receive } from './ir';
 
 type Mutable<T> = { -readonly [K in keyof T]: T[K] };
 
-/** Gives a new expression its id. Its parts must have theirs. */
+/** Registers a new expression and assigns its id. Its children must be registered first. */
 export type Emit = <E extends Expr>(e: E) => E;
 
 /** The fields that hold expressions, in the order of evaluation. */
@@ -42,7 +42,7 @@ const partFields: Partial<Record<Expr['kind'], readonly string[]>> = {
   unknown: ['children'],
 };
 
-/** A copy of `e` whose direct parts went through `map`. */
+/** Returns a copy of `e` with `map` applied to each direct child. */
 export function withParts<E extends Expr>(e: E, map: (part: Expr) => Expr): E {
   const copy: Record<string, unknown> = { ...(e as object) };
   for (const field of partFields[e.kind] ?? []) {
@@ -53,7 +53,10 @@ export function withParts<E extends Expr>(e: E, map: (part: Expr) => Expr): E {
   return copy as E;
 }
 
-/** `replace` is given each expression with its copy, parts first. It returns what stands there instead, emitted, or undefined. */
+/**
+ * Copies a file's facts bottom-up. `replace` gets each expression and its copy, and returns either a replacement that it has passed to
+ * `emit`, or undefined to keep the copy.
+ */
 export function rewritten(
   file: FileFacts,
   replace: (written: Expr, copy: Expr, emit: Emit, copyOf: (e: Expr) => Expr) => Expr | undefined,

@@ -1,17 +1,17 @@
-/** Names: what `alias`, `import`, `require` and nesting make of them, lexically. */
+/** Lexical scopes, for resolving names through `alias`, `import`, `require` and nested modules. */
 import { kernelFunctions } from './kernel';
 
 export interface Scope {
   /** Full name of the enclosing module. */
   readonly module: string | undefined;
-  /** In quoted code: the module of the macro. */
+  /** Inside an expanded `quote`: the module that defines the macro. */
   readonly quotedIn?: string | undefined;
   /** Short name → full name. Replaced, never changed, so that inner scopes leave outer ones alone. */
   aliases: ReadonlyMap<string, string>;
   imports: readonly Import[];
   /** Functions that the enclosing module defines, by name, with the arities they can be called with. */
   readonly locals: ReadonlyMap<string, ReadonlySet<number>>;
-  /** The module `use`s something, so that names may come from anywhere. */
+  /** Whether the module has any `use`, which may import names that we cannot see. */
   readonly uses: { any: boolean };
   /** Names bound so far in the enclosing function clause. */
   readonly variables: Set<string>;
@@ -19,17 +19,17 @@ export interface Scope {
   readonly moduleAttributes: Map<string, string>;
 }
 
-/** What `use` of a module of the project adds to a module. */
+/** The aliases, imports, behaviours and functions that a `use` of one of the project's modules injects. */
 export interface Brought {
   readonly aliases: readonly (readonly [short: string, full: string])[];
-  /** `only` as `name/arity`. */
+  /** The entries of `only` have the form `name/arity`. */
   readonly imports: readonly { readonly module: string; readonly only?: readonly string[] }[];
   readonly behaviours: readonly string[];
-  /** Each with the `use` that defines it. */
+  /** `module` and `which` identify the `use Module, :which` that defines the function. */
   readonly functions: readonly { readonly name: string; readonly module: string; readonly which: string | undefined }[];
 }
 
-/** What a file is told of the macros of its project. */
+/** Gives lowering the information that it needs to expand the project's `use` macros. */
 export interface Expanding {
   broughtBy?(module: string, which: string | undefined): Brought | undefined;
   /** The `quote`s that begin at these offsets are read as code of the module `user`. */
@@ -52,10 +52,10 @@ export const rootScope = (): Scope => ({
   moduleAttributes: new Map(),
 });
 
-/** A scope inside `scope`: its aliases and imports end with it, its variables are those of the function. */
+/** Creates a nested scope. Its aliases and imports do not leak out, but it shares the function's set of variables. */
 export const inner = (scope: Scope): Scope => ({ ...scope });
 
-/** The scope of a function clause: variables of its own. */
+/** Creates the scope of a function clause, with an empty set of variables. */
 export const functionScope = (scope: Scope): Scope => ({ ...scope, variables: new Set() });
 
 /** The full name of a module written as `name` (`Elixir.` is dropped). */
@@ -76,7 +76,7 @@ export function addImport(scope: Scope, module: string, only?: ReadonlySet<strin
   scope.imports = [...scope.imports, only ? { module, only } : { module }];
 }
 
-/** The module of a call written without one, or undefined where it may come from anywhere. */
+/** Returns the module of an unqualified call, or undefined if it cannot be determined. */
 export function resolveLocal(scope: Scope, name: string, arity: number): string | undefined {
   if (scope.locals.get(name)?.has(arity)) return scope.module;
   const full = `${name}/${arity}`;

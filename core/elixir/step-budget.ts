@@ -1,9 +1,9 @@
 /**
- * Work, counted in steps: the questions of this folder say how far they went. A budget of steps ends a rule at the same place on every machine,
- * which a budget of time would not.
+ * Limits analysis work by counting steps, which the queries on facts report. Unlike a timeout, a step budget stops a rule at the same point
+ * on every machine.
  */
 
-/** Thrown by a question once the budget is spent. */
+/** Thrown by `countSteps` when the budget is exceeded. */
 export class OutOfSteps extends Error {
   constructor() {
     super('the file is too complex for it');
@@ -32,12 +32,12 @@ export function withBudget(steps: number, work: () => void): number {
   }
 }
 
-/** Steps for one piece of work that is done apart. */
+/** The budget for one call of `withSeparateBudget`. */
 const pieceBudget = 2_000_000;
 
 /**
- * Does work that is kept for all who ask: it has a budget of its own and takes nothing from theirs, so that no answer depends on who was first.
- * Whoever only counts steps sees these as well.
+ * Runs work whose result is cached and shared. It gets its own budget and is not charged to the caller, so results do not depend on which
+ * caller came first. If the caller has no limit, the work has none either, and its steps are added to the caller's count.
  */
 export function apart<Answer>(work: () => Answer): Answer {
   const outer = { taken, limit };

@@ -1,28 +1,28 @@
 /**
- * Records what a computation reads of a project. Files note each question that they are asked, and a memo notes what it read once more for everybody
- * who is given its answer. So nothing declares its dependencies, as long as every memo over other files is made here.
+ * Automatic dependency tracking. Each query on a project file is recorded as a read, and a memo replays its reads to every computation that
+ * uses its value. This works only if all caching across files goes through this module.
  */
 
-/** A question to one file. */
+/** A recorded query on one file. */
 export interface FileRead {
   readonly question: string;
   readonly argument: string;
   readonly path: string;
 }
 
-/** A question to all files, and the paths of those that said yes. */
+/** A recorded search across all files, with the paths that matched. */
 export interface SearchRead {
   readonly search: string;
   readonly argument: string;
   readonly paths: readonly string[];
 }
 
-/** A list stands for a memo, and is shared by all who used it. */
+/** A nested array holds the reads of one memo, and is shared by all computations that used it. */
 export type Read = FileRead | SearchRead | readonly Read[];
 
 export interface Memo<Answer> {
   readonly answer: Answer;
-  /** Undefined: it read nothing. */
+  /** The reads that the answer depends on, or undefined if there were none. */
   readonly read: Read | undefined;
 }
 
@@ -34,7 +34,7 @@ export function noteRead(read: Read | undefined): void {
   if (read !== undefined && running > 0) pending.push(read);
 }
 
-/** Does the work, which must not wait for anything. If it throws, what it has read so far counts for its caller. */
+/** Runs synchronous `work` and records its reads. If it throws, the reads so far are attributed to the enclosing computation. */
 export function memoOf<Answer>(work: () => Answer): Memo<Answer> {
   const start = pending.length;
   running++;
@@ -53,10 +53,10 @@ export function answerOf<Answer>({ answer, read }: Memo<Answer>): Answer {
   return answer;
 }
 
-/** Does the work without noting its reads: the caller notes a more precise one. */
+/** Runs `work` without recording its reads. The caller must record a more precise read instead. */
 export const unrecorded = <Answer>(work: () => Answer): Answer => memoOf(work).answer;
 
-/** The answer that a table has for the key; `work` runs if there is none yet. */
+/** Returns the cached answer for `key`, computing it with `work` on a miss. */
 export function memoIn<Key, Answer>(
   table: { get(key: Key): Memo<Answer> | undefined; set(key: Key, memo: Memo<Answer>): unknown },
   key: Key,
@@ -67,7 +67,7 @@ export function memoIn<Key, Answer>(
   return answerOf(memo);
 }
 
-/** The work is done when its answer is first needed. */
+/** Returns a function that runs `work` on its first call and caches the result. */
 export function once<Answer>(work: () => Answer): () => Answer {
   let memo: Memo<Answer> | undefined;
   return () => answerOf((memo ??= memoOf(work)));

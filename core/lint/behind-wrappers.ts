@@ -1,4 +1,4 @@
-/** Runs a rule on the expanded form of a file, and maps its findings and their edits back to the written text. */
+/** Runs a rule on the expanded form of a file (its IR with wrapper calls inlined), and maps the findings and edits back to the source. */
 
 import { callersOfFunction, placeOf } from '../analysis/calls/call-graph';
 import { type Expansion, type Operations, operationsIn } from '../analysis/solver/operations';
@@ -14,37 +14,37 @@ import { contains, overlaps, type Place, type Range } from '../text/positions';
 import type { Context, Finding, Related, Rule, Severity, SuggestedEdit, Suggestion } from './rule';
 import { helperOf, inlinedFileOf } from './wrappers/inlined-edits';
 
-/** A wrapper with more callers than this is judged alone. */
+/** If a wrapper has more callers than this, its findings are reported without checking those callers. */
 const maxCallers = 8;
 
 const lightestFirst: readonly Severity[] = ['hint', 'info', 'warning', 'error'];
 
 export interface CheckOptions {
-  /** For a quick answer: a rule that finds nothing in the text looks behind wrappers only if its id is here. */
+  /** If set, enables a fast mode: a rule with no finding in the unexpanded file is run on the expanded form only if its id is listed. */
   readonly expandFor?: ReadonlySet<string> | undefined;
   readonly context: Context;
-  /** Parses other texts of a file that has no project, for its edits behind wrappers. */
+  /** For a file without a project: parses its text with wrappers inlined, which is needed to build edits. */
   readonly sources?: Pick<Sources, 'of'>;
-  /** Whether the user says that the project runs as a cluster; absent: its files decide. */
+  /** The user's `cluster` setting. If undefined, it is inferred from the project's files. */
   readonly cluster?: boolean | undefined;
 }
 
 type Checker = (rule: Rule, context: Context) => Iterable<Finding>;
 
-/** One rule on one file. */
+/** The state of one rule's run on one file. */
 interface Run {
   readonly rule: Rule;
   readonly context: Context;
   readonly written: FileFacts;
   readonly code: Code;
   operationsOf(file: FileFacts): Operations;
-  /** The rule's findings in the expanded form of this file, or of one on the other side of a wrapper. */
+  /** Returns the rule's findings in the expanded form of a file: this one, or one that defines or calls a wrapper. */
   findingsIn(file: FileFacts): readonly Finding[];
-  /** The rule's findings in the unexpanded text, for their edits and for a quick answer. */
+  /** Returns the rule's findings in the unexpanded file. Used for their edits, and in the fast mode. */
   asWritten(): readonly Finding[];
 }
 
-/** The findings of each rule in a file. The file is expanded once, for all rules. */
+/** Returns a function that runs a rule on the file. The file is expanded once, for all rules. */
 export function checkerOf(written: FileFacts, options: CheckOptions, isInlined = false): Checker {
   const { project } = options.context;
   const code = codeAround(written, project);
@@ -76,7 +76,7 @@ export function checkerOf(written: FileFacts, options: CheckOptions, isInlined =
       for (const finding of placed ?? (isQuick ? run.asWritten() : rule.check(written, context))) found.push(finding);
       findings = unlessTooComplex(() => found.map((finding) => withInlinedEdits(rule, clearedByCallers(run, finding)))) ?? found;
     } finally {
-      // What a rule said before its budget was spent counts.
+      // If the rule runs out of steps, keep the findings that it has produced so far.
       yield* findings;
     }
   };
@@ -91,7 +91,7 @@ function unlessTooComplex<Answer>(work: () => Answer): Answer | undefined {
   }
 }
 
-/** Returns the edits that a finding would have if the wrappers were written out. They are suggestions: `--fix` applies none. */
+/** Returns a lookup for the edits that a finding would have with the wrappers inlined. They are suggestions: `--fix` applies none. */
 function inlinedEditsIn(written: FileFacts, options: CheckOptions): ((rule: Rule, finding: Finding) => readonly Suggestion[]) | undefined {
   const real = options.context.project;
   const sources = real?.sources ?? options.sources;
@@ -116,7 +116,7 @@ function findingAt(findings: readonly Finding[], at: Range): Finding | undefined
   return findings.filter(({ range, silencedBy }) => !silencedBy && overlaps(range, at)).sort((a, b) => distanceOf(a) - distanceOf(b))[0];
 }
 
-/** A range, and the wrappers and constants of the same file whose code runs there. */
+/** Returns `range`, plus the definitions in this file of the wrappers and constants that were inlined there. */
 const sourcesOf = ({ substitutions }: Operations, range: Range): readonly Range[] => [
   range,
   ...substitutions.flatMap(({ at, from }) => (overlaps(at, range) ? from : [])),
@@ -127,17 +127,17 @@ function isNearWrapper({ opaque, substitutions }: Operations, finding: Finding):
   return placesOf(finding).some((range) => near.some((each) => overlaps(each, range)));
 }
 
-/** The rule's findings in the expanded form, at their places in the text. Where several share a place, the gravest is first. */
+/** Maps the findings of the expanded form to source ranges. Findings with the same range are sorted most severe first. */
 function mappedFindings(run: Run): readonly Finding[] {
   const weightOf = ({ severity = run.rule.severity, strict }: Finding): number => (strict ? 0 : lightestFirst.indexOf(severity) + 1);
   const mapped = run.findingsIn(run.written).flatMap((finding) => mappedToText(run, finding));
-  // Of the findings `about` one thing the first is reported, so those that move into a wrapper take its place in the order.
+  // Only the first finding with a given `about` is reported, so restore source order after moving findings into their wrappers.
   if (run.rule.reportsAtOrigin && mapped.some(({ alsoAt }) => alsoAt)) mapped.sort((a, b) => a.range.start - b.range.start);
   const byPlace = groupBy(mapped, ({ range }) => `${range.start}-${range.end}`);
   return [...byPlace.values()].flatMap((same) => [...same].sort((a, b) => weightOf(b) - weightOf(a)));
 }
 
-/** Edit builders read and write text, so the rule builds a finding's edits on the written file. Only a `fix` is built at once. */
+/** Takes a finding's edits from a run on the unexpanded file, since edits work on source text. Suggestions are still built lazily. */
 function withWrittenEdits({ rule, asWritten }: Run, finding: Finding): Finding {
   if (finding.silencedBy) return finding;
   const places = [finding.range, finding.alsoAt ?? finding.range];
@@ -147,12 +147,12 @@ function withWrittenEdits({ rule, asWritten }: Run, finding: Finding): Finding {
   return { ...rest, ...(fix && { fix }), suggestions: () => builder().suggestions?.() ?? [] };
 }
 
-/** A mistake that a wrapper makes whoever calls it is reported once, in the wrapper. */
+/** Maps one finding back to the source. If a wrapper is wrong regardless of its caller, the findings at its calls are dropped. */
 function mappedToText(run: Run, finding: Finding): readonly Finding[] {
   const { written, context } = run;
   const { range } = finding;
   const { expansions, substitutions, opaque } = run.operationsOf(written);
-  // The expanded form has no calls of its wrappers left, so what these pass shows only where they were.
+  // After expansion a wrapper has no callers left to supply its arguments. Keep a finding inside it only if a call site has one too.
   const calls = substitutions.filter(({ from }) => from.some((each) => contains(each, range)));
   if (calls.length > 0 && !calls.some(({ at }) => run.findingsIn(written).some((other) => overlaps(other.range, at)))) return [];
   const callsAt = (at: Range) => expansions.filter(({ call }) => overlaps(call.callee, at) || contains(call.range, at));
@@ -197,7 +197,7 @@ function isWrongAlone({ written, code, findingsIn }: Run, wrapper: Wrapper): boo
 }
 
 function clearedByCallers(run: Run, finding: Finding): Finding {
-  // A finding about a whole thing stands at one of its places, so the callers would not repeat it.
+  // A finding with `about` is reported at only one of its locations, so its absence in the callers proves nothing.
   if (finding.silencedBy || finding.about !== undefined) return finding;
   const def = functionsIn(run.written).find((each) => holds(each, finding));
   const call = def && clearingCall(run, run.written, def);
@@ -205,7 +205,7 @@ function clearedByCallers(run: Run, finding: Finding): Finding {
   return call ? { ...finding, silencedBy: { ...call, message } } : finding;
 }
 
-/** A wrapper that only forwards makes no mistake of its own: this returns its first call, if the finding holds at none of them. */
+/** If `def` is a wrapper that only forwards its arguments, and the rule reports none of its callers, returns its first call site. */
 function clearingCall(run: Run, home: FileFacts, def: FunctionDef, hops = 2): Place | undefined {
   const { written, code, operationsOf, findingsIn } = run;
   const fn = onlyForwards(wrapperOf(def, home)) ? summaryOf(code, fullNameOf(def), def.arity) : undefined;
@@ -227,7 +227,7 @@ const placesOf = ({ range, related = [] }: Finding): readonly Range[] => [
   ...related.flatMap((place) => (place.path ? [] : place.range)),
 ];
 
-/** Gives a finding plain offsets, and keeps the edits that touch no code which is written elsewhere. */
+/** Reduces a finding's ranges to plain offsets, adds `path` to its related places, and drops edits if they or it touch inlined code. */
 function inWrittenText(finding: Finding, path: readonly Related[], opaque: readonly Range[]): Finding {
   const { related = [], fix, suggestions, silencedBy, ...rest } = finding;
   const offsets = <Placed extends { readonly range: Range }>({ range: { start, end }, ...all }: Placed) => ({

@@ -1,10 +1,13 @@
-/** One cause is one finding. Places are folded only when they are shown, so comments, baselines and fixes apply to each of them. */
+/**
+ * Merges findings that share a cause or a defect. Causes are merged only for display, so suppression comments, baselines and fixes still
+ * apply to each location.
+ */
 import { groupBy } from '../elixir/facts';
 import { counted } from '../text/words';
 import type { LintFinding } from './finding';
 import type { Related, Severity } from './rule';
 
-/** A related place that has the same cause. Its finding has its edits. */
+/** A related place made from another finding with the same cause. `finding` gives access to its edits. */
 interface OtherPlace extends Related {
   readonly finding: LintFinding;
 }
@@ -13,7 +16,10 @@ const gravestFirst: readonly Severity[] = ['error', 'warning', 'info', 'hint'];
 
 const weightOf = ({ severity }: LintFinding): number => gravestFirst.indexOf(severity);
 
-/** Keeps one rule's findings for each defect: the gravest, and of equals the most specific. A defect that any rule has `suppressed` is dropped. */
+/**
+ * For each defect, keeps only the findings of the most severe rule; in a tie, a fallback rule loses. If a finding of the defect is in
+ * `suppressed`, those of all other rules are dropped.
+ */
 export function onePerDefect(findings: readonly LintFinding[], suppressed: readonly LintFinding[]): readonly LintFinding[] {
   const bestFirst = [...findings].sort((a, b) => weightOf(a) - weightOf(b) || Number(!b.rule.isFallback) - Number(!a.rule.isFallback));
   const groups = groupBy([...suppressed, ...bestFirst], ({ defect }) => defect);
@@ -35,7 +41,7 @@ const causeOf = ({ rule, cause }: LintFinding): string | undefined => (cause ===
 
 export const hasSameCause = (a: LintFinding, b: LintFinding): boolean => a.cause !== undefined && causeOf(a) === causeOf(b);
 
-/** The findings of one file, with one for each cause: the first of the gravest, which has the others as related places. */
+/** Merges a file's findings by cause. The first of the most severe is kept, and lists the others as related places. */
 export function folded(findings: readonly LintFinding[]): readonly LintFinding[] {
   const groups = groupBy(
     [...findings].sort((a, b) => weightOf(a) - weightOf(b)),
@@ -63,10 +69,10 @@ function withPlaces(finding: LintFinding, others: readonly LintFinding[]): LintF
   };
 }
 
-/** The finding that was folded into a related place. */
+/** Returns the finding behind a related place that `mergeByCause` created. */
 export const findingAt = (place: Related): LintFinding | undefined => (place as Partial<OtherPlace>).finding;
 
-/** A finding, and those that were folded into it. */
+/** Returns a finding and all findings that were merged into it. */
 export const placesOf = (finding: LintFinding): readonly LintFinding[] => [
   finding,
   ...(finding.related ?? []).flatMap((place) => findingAt(place) ?? []),

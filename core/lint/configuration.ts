@@ -10,20 +10,20 @@ import { labRule } from './lab-rules';
 import { retiredRule } from './retired';
 import type { Rule, Severity } from './rule';
 
-/** `default` is what a team on call acts on; `strict` adds what is true and rarely matters. */
+/** `default` reports problems worth acting on. `strict` adds findings that are correct but rarely matter. */
 export const profiles = ['default', 'strict'] as const;
 export type Profile = (typeof profiles)[number];
 
 export interface Configuration {
-  /** Absent: the default one. */
+  /** If absent, the `default` profile applies. */
   readonly profile?: Profile;
-  /** Whether the project runs as a cluster. Absent: its files decide. */
+  /** Whether the project runs as a cluster. If absent, this is inferred from its files. */
   readonly cluster?: boolean;
   /** The path of a baseline, relative to the configuration file. */
   readonly baseline?: string;
   /** Rule id → severity or `off`. */
   readonly rules: ReadonlyMap<string, Level>;
-  /** Later ones win. `files` are globs relative to the configuration file. */
+  /** Severities for particular files. Later entries win. `files` are globs relative to the configuration file. */
   readonly overrides: readonly { readonly files: readonly string[]; readonly rules: ReadonlyMap<string, Level> }[];
   /** `Module.function` of the user's own wrappers of remote calls. */
   readonly rpcWrappers: readonly string[];
@@ -32,7 +32,7 @@ export interface Configuration {
 }
 
 export interface ConfigurationError {
-  /** What is wrong, and what was expected. */
+  /** Describes the mistake and the expected input. */
   readonly message: string;
   readonly range: Range;
 }
@@ -40,15 +40,15 @@ export interface ConfigurationError {
 /** Every severity, most severe first, and `off`. */
 export const levels: readonly Level[] = ['error', 'warning', 'info', 'hint', 'off'];
 
-/** A baseline's path is relative, so that it holds in every clone, and ends in `.json`, so that editors watch it. */
+/** A baseline's path must be relative, so that it works in every clone, and end in `.json`, so that editors watch it. */
 export const baselinePath = /^[^/\\:][^\\:]*\.json$/;
 
-/** What holds where there is no configuration file. */
+/** The defaults, used when there is no configuration file. */
 export const emptyConfiguration: Configuration = { rules: new Map(), overrides: [], rpcWrappers: [], exclude: [] };
 
-/** What a user asks for besides the configuration: it wins over every file. */
+/** Settings from outside `.netsplit.json`, such as command-line flags or editor settings. */
 export interface Asked {
-  /** Severities that hold for every file. */
+  /** Severities by rule id, for all files. */
   readonly levels: ReadonlyMap<string, Level>;
   readonly profile?: Profile;
 }
@@ -58,7 +58,7 @@ export function withAsked(configuration: Configuration, { levels: rules, profile
   return { ...configuration, overrides, ...(profile && { profile }) };
 }
 
-/** What holds where the configuration says nothing, such as the settings of an editor. */
+/** Applies settings, such as an editor's, only where the configuration has no value of its own. */
 export function withDefaults(configuration: Configuration, { levels: rules, profile }: Asked): Configuration {
   return { ...(profile && { profile }), ...configuration, rules: new Map([...rules, ...configuration.rules]) };
 }
@@ -68,7 +68,7 @@ export function isExcluded(configuration: Configuration, path: string): boolean 
   return matches(configuration.exclude, path);
 }
 
-/** The severity that the last override gives which matches the file and names the rule. */
+/** Returns the level from the last override that matches the file and names the rule. */
 export function overrideOf(configuration: Configuration, rule: Rule, path: string): Level | undefined {
   for (let i = configuration.overrides.length - 1; i >= 0; i--) {
     const override = configuration.overrides[i];
@@ -85,7 +85,7 @@ function matches(globs: readonly string[], path: string): boolean {
   return matchersOf(globs).some((matcher) => matcher(path));
 }
 
-/** A configuration is at most four levels deep. What is much deeper is none, and the parser calls itself for each level. */
+/** Protects the recursive JSON parser from a stack overflow. A valid configuration is at most four levels deep. */
 const maxDepth = 100;
 
 function beyondDepth(text: string): ConfigurationError | undefined {
@@ -102,7 +102,7 @@ function beyondDepth(text: string): ConfigurationError | undefined {
   return undefined;
 }
 
-/** Reads a configuration; what is wrong is left out of the result and named in `errors`. Comments and trailing commas are allowed. */
+/** Parses a configuration. Invalid entries are omitted and reported in `errors`. Comments and trailing commas are allowed. */
 export function parseConfiguration(
   text: string,
   rules: readonly Rule[],
@@ -204,7 +204,7 @@ export function parseConfiguration(
     return read;
   }
 
-  /** Hands each known property to its reader; false when `node` is no object. */
+  /** Passes each known property to its reader, and reports unknown ones. Returns false if `node` is not an object. */
   function readObject(node: Node | undefined, what: string, readers: Readonly<Record<string, (value: Node) => void>>): boolean {
     if (!node) return false;
     const known = Object.keys(readers);

@@ -34,7 +34,7 @@ export function coverageOf(project: Dependencies, name: string): Coverage {
 export const isReportable = (coverage: Coverage, basis: Basis): boolean =>
   coverage === 'known' || basis === 'misspelling' || (basis === 'known-mistake' && coverage !== 'incompatible');
 
-/** A finding about a version that is certainly not described is at most a warning, and its fix is not applied automatically. */
+/** If the tables are known not to cover the library's version, caps the finding at `warning` and marks its fix as unsafe. */
 export function qualified(finding: Finding, coverage: Coverage, name: string): Finding {
   if (coverage === 'known' || coverage === 'unlocked') return finding;
   const { severity = 'error', fix, message } = finding;
@@ -46,7 +46,7 @@ export function qualified(finding: Finding, coverage: Coverage, name: string): F
   };
 }
 
-/** The findings that may be reported for the project's version of a library. Those without a `basis` are known mistakes. */
+/** Filters and downgrades findings for the project's version of a library. `basis` defaults to `known-mistake`. */
 export function* forVersion(project: Dependencies, name: string, findings: Iterable<Finding>): Iterable<Finding> {
   const coverage = coverageOf(project, name);
   for (const finding of findings) if (isReportable(coverage, finding.basis ?? 'known-mistake')) yield qualified(finding, coverage, name);

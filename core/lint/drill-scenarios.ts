@@ -1,4 +1,4 @@
-/** The scenarios of `netsplit drill` with a line each, for the help and the MCP tool, which do not load the lab. */
+/** One-line descriptions of the drill scenarios. They are here so that the help and the MCP tool need not load the lab. */
 export const drillScenarios = {
   boot: 'The nodes start one after another.',
   'boot-together': 'The nodes start all at once.',

@@ -1,8 +1,8 @@
-/** A finding and its rule, as documents need them: plain data that also travels between server and client. */
+/** Findings and rules as serializable data, for generated documents and for messages between server and client. */
 import { pageOf } from './pages/index';
 import type { Rule } from './rule';
 
-/** What a document needs of a rule. */
+/** The parts of a rule that generated documents show. */
 export interface RuleFacts {
   readonly id: string;
   readonly summary: string;
@@ -11,7 +11,7 @@ export interface RuleFacts {
   readonly references: readonly string[];
   /** Only for a retired rule: why it was retired, and what replaces it. */
   readonly retired?: string;
-  /** `path` is where the text stands, where that is not a file of code in Elixir. */
+  /** An example has a `path` if it is not an ordinary Elixir source file. */
   readonly examples: readonly { readonly title: string; readonly bad?: string; readonly good?: string; readonly path?: string }[];
 }
 
@@ -20,16 +20,16 @@ export function factsOfRule({ id, summary, category }: Rule): RuleFacts {
   return { id, summary, category, rationale, references, examples: examples.map(({ markdown, withOneRemedy, ...example }) => example) };
 }
 
-/** What a document needs of a finding. */
+/** The parts of a finding that generated documents show. */
 export interface FindingFacts {
   readonly rule: RuleFacts;
   readonly message: string;
   /** Relative to the project, with `/`. */
   readonly path: string;
-  /** From 1. */
+  /** 1-based. */
   readonly line: number;
-  /** The code around it as it is. */
+  /** The current code around the finding. */
   readonly before: string;
-  /** The code around it with the fix applied, where there is one. */
+  /** The code around the finding after its fix, if it has one. */
   readonly after?: string;
 }

@@ -1,11 +1,14 @@
-/** A rule as Markdown: its page, with what follows from its settings. For hovers, SARIF, `netsplit explain` and `npm run generate`. */
+/**
+ * Renders a rule's documentation as Markdown, from its page and metadata. Used for hovers, SARIF, `netsplit explain` and `npm run
+ * generate`.
+ */
 
 import { fenced } from '../text/markdown';
 import { pageOf } from './pages/index';
 import type { Page, ShownExample } from './pages/page';
 import type { Rule } from './rule';
 
-/** Title, summary, table, rationale, examples with their carets, how to disable it, references. `marker` stands above what is written by hand. */
+/** Renders the full page of a rule. `marker` is inserted between the generated header and the authored text. */
 export function explain(rule: Rule, { proof, introduction, examples, references }: Page = pageOf(rule), marker?: string): string {
   return `${[
     `# ${rule.id}`,
@@ -26,7 +29,7 @@ export function explain(rule: Rule, { proof, introduction, examples, references 
   ].join('\n\n')}\n`;
 }
 
-/** The page in short: why, the shortest example with its remedy, and the comment that turns the rule off. */
+/** Renders a short page: the rationale, the shortest example with its correction, and the suppression comment. */
 export function explainBriefly(rule: Rule): string {
   const { rationale, examples } = pageOf(rule);
   const remedied = examples.flatMap(({ withOneRemedy }) => withOneRemedy ?? []).sort((a, b) => a.length - b.length);
@@ -38,7 +41,7 @@ export function explainBriefly(rule: Rule): string {
 export function correctedExampleOf(rule: Rule): ShownExample | undefined {
   const { examples } = pageOf(rule);
   const paired = examples.find(({ withOneRemedy }) => withOneRemedy !== undefined);
-  // A correction in another file than the finding's needs an example of its own.
+  // If the correction is in a different file from the finding, it is a separate example that starts with "With `path`".
   return paired ?? examples.find(({ good, markdown }) => good !== undefined && /^With `/m.test(markdown));
 }
 
@@ -49,7 +52,7 @@ export function reasonOf({ rationale }: Pick<Page, 'rationale'>): string {
   return sentence;
 }
 
-/** The tiers of edits that a rule offers. */
+/** Returns the kinds of edit that a rule provides: `safe`, `unsafe` or `suggestion`. */
 export const editsOf = ({ fixable, hasSuggestions }: Rule): readonly string[] => [
   ...(fixable ? [fixable] : []),
   ...(hasSuggestions ? ['suggestion'] : []),
@@ -66,7 +69,6 @@ function table(rule: Rule): string {
 
 const block = (language: string, code: string): string => fenced(language, code).join('\n').trimEnd();
 
-/** The comment that turns a rule off. */
 function comment(rule: Rule): string {
   return `# netsplit:disable-for-${rule.last ? 'this-file' : 'next-line'} ${rule.id} -- why this is safe here`;
 }

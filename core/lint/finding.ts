@@ -3,14 +3,14 @@ import type { Refusal } from './gate/change';
 import type { Finding, Rule } from './rule';
 import type { Weighed } from './severity';
 
-/** A finding with the rule that made it and the severity that it has here. */
+/** A finding with its rule and its effective severity. */
 export interface LintFinding extends Weighed {
   readonly rule: Rule;
-  /** The findings of other rules for the same defect, which a baseline may hold. */
+  /** Other rules' findings for the same defect. A baseline may list any of them. */
   readonly duplicates?: readonly Reported[];
-  /** Its edits that the gate has refused, once they were asked for. `isFirst`: it would have been the first in the menu. */
+  /** The edits that the gate refused, once edits have been requested. `isFirst` marks one that would have been first in the menu. */
   readonly refusals?: readonly (Refusal & { readonly isFirst: boolean })[];
 }
 
-/** The part of a finding by which a baseline knows it. */
+/** The fields that identify a finding in a baseline. */
 export type Reported = Pick<Finding, 'range' | 'alsoAt' | 'formerRule'> & { readonly rule: Pick<Rule, 'id'> };

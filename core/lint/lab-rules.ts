@@ -1,4 +1,6 @@
-/** What the lab reports. Configuration, comments and baselines take these ids as they take those of `check`, which never reports them. */
+/**
+ * The rules that the lab reports and `check` does not. Their ids work in configuration, suppression comments and baselines like any other.
+ */
 import type { Rule } from './rule';
 
 const reported: readonly Omit<Rule, 'triggers' | 'check'>[] = [

@@ -1,4 +1,4 @@
-/** Facts → findings: runs the rules, honours comments and severities. */
+/** Runs the rules on a file's facts, and applies suppression comments and configured severities to their findings. */
 
 import { type Settled, settle } from '../analysis/conditions';
 import { addToGroup, callsTo, type FileFacts, groupBy } from '../elixir/facts';
@@ -23,13 +23,13 @@ import { type Directive, type NamedRule, parseDirectives } from './suppression';
 export type { LintFinding };
 
 export interface LintResult {
-  /** In the order of the text. */
+  /** The findings to report, in source order. */
   readonly findings: readonly LintFinding[];
   /** Findings that a comment turned off, with the reason that it gives. */
   readonly suppressed: readonly (LintFinding & { readonly reason?: string })[];
-  /** Rules that did not finish: they threw, a defect of the rule, or their budget was spent. That costs findings of their own only. */
+  /** Rules that threw (a bug in the rule) or ran out of steps. Other rules are unaffected. */
   readonly failures: readonly Failure[];
-  /** What a rule would have reported if the project had not settled it otherwise. */
+  /** Findings that were dropped because of `silencedBy` or an `unless` condition, with the reason in `by`. */
   readonly settled: readonly (Finding & { readonly rule: Rule; readonly by: Settled })[];
 }
 
@@ -39,15 +39,15 @@ export interface Failure {
 }
 
 export interface LintOptions extends CheckOptions {
-  /** All rules there are: a comment that names another one is wrong. */
+  /** All known rules. The ids in suppression comments are validated against this list. */
   readonly rules: readonly Rule[];
-  /** Those of them that can speak about this file, as the prefilter says; the others have nothing to say and are not run. Absent: all. */
+  /** The rules whose triggers match this file. Only these are run. Defaults to all rules. */
   readonly candidates?: readonly Rule[];
   /** The severity of a rule for this file: the user's, else the rule's own. */
   levelOf(rule: Rule): Level;
-  /** Whether that severity is the user's: then it also holds for findings that weigh differently by themselves. */
+  /** Whether the user has set the rule's severity. If so, it also overrides the severity of individual findings. */
   isConfigured?(rule: Rule): boolean;
-  /** Whether findings that only the strict profile has are wanted. */
+  /** Whether to include findings that are marked `strict`. */
   readonly strict?: boolean;
 }
 
@@ -60,7 +60,7 @@ function configuredFormerRules(rule: Rule, options: Pick<LintOptions, 'isConfigu
   return formerRulesOf(rule).filter((former) => options.isConfigured?.(former));
 }
 
-/** Steps that a rule has for one file, and for the files of a project that are not Elixir: real files take up to 50,000. */
+/** The step budget for one run of `check` or `checkProject`. Real files take up to 50,000 steps. */
 export const ruleBudget = 2_500_000;
 
 /** Runs the rules over the facts of one file. Never throws. */
@@ -71,7 +71,7 @@ export function lint(file: FileFacts, options: LintOptions): LintResult {
   return judged(file, options, candidates, (rule, context) => {
     if (!candidates.has(rule)) return { findings: [], decided: !file.broken };
     const watched = watchProject(context);
-    // What a test expects to raise is there to be wrong.
+    // Findings inside `assert_raise` are dropped: that code is wrong on purpose.
     const { found, failure } = answersOf(rule, () => check(rule, watched.context));
     const findings = found
       .filter(({ range }) => !raising.some((call) => contains(call.range, range)))
@@ -89,21 +89,21 @@ function withWholeEdits(file: FileFacts, { fix, suggestions, ...finding }: Findi
   return { ...finding, ...(wholeFix && { fix: wholeFix }), ...(suggestions && { suggestions: () => suggestions().flatMap(whole) }) };
 }
 
-/** A fix after which `mix format` would break a line becomes a suggestion, which is laid out. */
+/** Turns a fix into a suggestion if it would make a line too long, because only suggestions are reformatted. */
 function withFormattedFix(file: FileFacts, { fix, ...finding }: Finding): Finding {
   if (!fix) return finding;
   if (!makesLineTooLong(file.text, fix.edits)) return { ...finding, fix };
   return { ...finding, suggestions: () => [{ title: fix.title, class: 'fix', edits: fix.edits }, ...(finding.suggestions?.() ?? [])] };
 }
 
-/** What the rules say about the files of a project that are not Elixir. */
+/** The results of `checkProject`, for the project's non-Elixir files. */
 export interface ProjectResult {
   /** By path, then by rule. */
   readonly findings: ReadonlyMap<string, ReadonlyMap<Rule, readonly Finding[]>>;
   readonly failures: LintResult['failures'];
 }
 
-/** Asks the rules once about a project's files that are not Elixir; `lintManifest` then says what of it holds for one of them. Never throws. */
+/** Runs each rule's `checkProject` once. Use `lintManifest` to get the final findings of one file from the result. Never throws. */
 export function lintProject(project: ProjectFacts, rules: readonly Rule[]): ProjectResult {
   const findings = new Map<string, Map<Rule, Finding[]>>();
   const failures: Failure[] = [];
@@ -126,7 +126,7 @@ export interface Manifest {
   readonly text: string;
 }
 
-/** What holds for such a file of what the rules said about its project, after levels and comments; without a project nothing is known. */
+/** Returns one manifest's findings from a `lintProject` result, with severities and suppression comments applied. */
 export function lintManifest(manifest: Manifest, project: ProjectResult | undefined, options: LintOptions): LintResult {
   const file = manifestFacts(manifest.path, manifest.text);
   const made = project?.findings.get(manifest.path);
@@ -139,7 +139,7 @@ export function lintManifest(manifest: Manifest, project: ProjectResult | undefi
   });
 }
 
-/** What a rule says within its budget: what it said until that was spent counts, what it said before it threw does not. */
+/** Runs a rule under the step budget. Partial results are kept if it runs out of steps, and discarded if it throws anything else. */
 function answersOf<Answer>(rule: Rule, ask: () => Iterable<Answer>): { readonly found: readonly Answer[]; readonly failure?: Failure } {
   const found: Answer[] = [];
   try {
@@ -152,14 +152,17 @@ function answersOf<Answer>(rule: Rule, ask: () => Iterable<Answer>): { readonly 
   }
 }
 
-/** What a rule says about a file, and whether its silence says that there is nothing to find. */
+/** A rule's raw output for one file. `decided` means that the check was complete, so the absence of a finding is reliable. */
 interface Said {
   readonly findings: readonly Finding[];
   readonly failure?: Failure;
   readonly decided: boolean;
 }
 
-/** What holds of all that the rules say about a file, after levels and comments. Only the `speaking` rules may have findings without a comment. */
+/**
+ * Runs the rules through `ask`, and applies conditions, severities and suppression comments. Rules outside `triggeredRules` are skipped
+ * unless the file has a suppression comment.
+ */
 function judged(
   file: FileFacts,
   options: LintOptions,
@@ -171,14 +174,14 @@ function judged(
   const failures: Failure[] = [];
   const settled: LintResult['settled'][number][] = [];
   const directives = parseDirectives(file);
-  /** The rules whose silence says that there is nothing to find. */
+  /** The ids of the rules whose check was complete. Only their suppressions can be reported as unused. */
   const decided = new Set<string>();
   const used = new Set<NamedRule>();
-  /** What each rule has said so far, also where a comment turned it off. */
+  /** Each rule's findings so far, including suppressed ones. Used for `yieldsTo`. */
   const said = new Map<string, Finding[]>();
 
   function run(rule: Rule, context: Context): void {
-    // That a rule is silent matters only to a comment that names it.
+    // A rule that was not triggered matters only for detecting unused suppression comments.
     if ((directives.length === 0 && !speaking.has(rule)) || !isEnabled(rule, options)) return;
     const own = { level: options.levelOf(rule), isConfigured: options.isConfigured?.(rule) ?? false };
     const answer = ask(rule, context);
@@ -187,7 +190,7 @@ function judged(
     if (answer.findings.length === 0) return;
     const commentsOn = (finding: Finding) => directives.flatMap((directive) => namesFor(directive, rule, finding));
     for (const same of groupBy([...standing(answer.findings, rule, context)], ({ range }) => `${range.start}-${range.end}`).values()) {
-      // The callers of a wrapper share its place, and a comment at one caller does not speak for the others.
+      // Findings from several callers can share a range in their wrapper. A comment at one caller must not suppress the others.
       const finding = same.find((each) => commentsOn(each).length === 0) ?? (same[0] as Finding);
       if (rule.yieldsTo?.some((id) => said.get(id)?.some(({ range }) => isBeside(file.text, range, finding.range)))) continue;
       const former = finding.formerRule && configuredFormerRules(rule, options).find(({ id }) => id === finding.formerRule);
@@ -205,7 +208,7 @@ function judged(
     }
   }
 
-  /** The findings that the project does not settle otherwise, with what it shows of them. */
+  /** Applies `silencedBy`, `about` and `unless`. Yields the remaining findings, with the conditions' evidence as related places. */
   function* standing(findings: readonly Finding[], rule: Rule, { project }: Context): Iterable<Finding> {
     const told = new Map<string | undefined, Range>();
     for (const finding of findings) {
@@ -239,7 +242,7 @@ function judged(
   return { findings: onePerDefect(findings.sort(byPlace), suppressed), suppressed: suppressed.sort(byPlace), failures, settled };
 }
 
-/** A rule that asked for a project that is not there could not see all: `missed` tells. */
+/** Wraps a context so that `missed()` reports whether the rule read `project` when there is none. Its check is then incomplete. */
 function watchProject(context: Context): { readonly context: Context; missed(): boolean } {
   if (context.project) return { context, missed: () => false };
   let asked = false;
@@ -253,19 +256,19 @@ function watchProject(context: Context): { readonly context: Context; missed(): 
   return { context: watched, missed: () => asked };
 }
 
-/** Whether two ranges are at one place for a reader: they begin in the same line, or overlap. */
+/** Whether two ranges overlap or start on the same line. */
 function isBeside(text: string, a: Range, b: Range): boolean {
   return overlaps(a, b) || !text.slice(Math.min(a.start, b.start), Math.max(a.start, b.start)).includes('\n');
 }
 
-/** Where a directive names the rule and covers the finding. */
+/** Returns the directive's rule ids that suppress this finding, with the directive's reason. */
 function namesFor(directive: Directive, rule: Rule, finding: Finding): readonly { readonly name: NamedRule; readonly reason?: string }[] {
   if (![finding.range, finding.alsoAt].some((range) => range && directive.covers(range.start))) return [];
   const names = directive.rules.filter((name) => name.id === rule.id || name.id === finding.formerRule);
   return names.map((name) => (directive.reason === undefined ? { name } : { name, reason: directive.reason }));
 }
 
-/** What became of each directive, once all rules but the last ones have run. */
+/** Classifies each rule id in each directive as used, unused, undecided or unknown. Called before the `last` rules run. */
 function outcomes(
   directives: readonly Directive[],
   rules: readonly Rule[],

@@ -1,4 +1,6 @@
-/** A comment that turns `drill-state-on-one-node` off says that a store is local on purpose. `check` and the review take its word. */
+/**
+ * A comment that suppresses `drill-state-on-one-node` declares a store as intentionally node-local. `check` and the review respect it too.
+ */
 import type { Code } from '../analysis/summaries/project-code';
 import { constantOf } from '../analysis/values/evaluation/evaluate';
 import type { FileFacts } from '../elixir/facts';
@@ -13,13 +15,16 @@ const rule = 'drill-state-on-one-node';
 interface Purpose {
   readonly path: string;
   readonly reason: string | undefined;
-  /** Where the code that the comment covers starts, expression by expression. */
+  /** The start offset of each expression that the comment covers. */
   readonly starts: readonly number[];
   /** The names of the stores that this code declares: `:plans`, `Shop.Cache`. */
   readonly stores: readonly string[];
 }
 
-/** The comment at a place, or at the declaration of a store such as `Cachex :plans`. `file` has the current text of the place. */
+/**
+ * Finds such a comment at the given place, or at the declaration of `store` (for example `Cachex :plans`). `file`, if given, replaces the
+ * project's saved copy of that file.
+ */
 export function purposeOf(
   code: Code | undefined,
   { path, range }: Place,
@@ -38,7 +43,7 @@ function purposesIn(file: FileFacts): readonly Purpose[] {
     .filter(({ rules }) => rules.some(({ id }) => id === rule))
     .map(({ covers, reason }) => {
       const covered = file.exprs.filter((e) => covers(startOf(e)));
-      // A process is declared by its module, or where it starts.
+      // The comment applies to a process if it covers its `defmodule` or its `start_link` call.
       const starting = [...file.modules, ...covered.filter((e) => e.kind === 'call' && e.name === 'start_link')].filter(({ range }) =>
         covers(range.start),
       );
@@ -56,7 +61,7 @@ function purposesIn(file: FileFacts): readonly Purpose[] {
     });
 }
 
-/** Of `:ets.new(:plans, [])`, `{Cachex, name: :plans}` or `{Cachex, [:plans]}`. */
+/** Returns the expressions that may name a store: `:plans` in `:ets.new(:plans, [])`, `{Cachex, name: :plans}` or `{Cachex, [:plans]}`. */
 function namesIn(e: Expr): readonly (Expr | undefined)[] {
   const isChild = e.kind === 'tuple' && e.items[0]?.kind === 'alias';
   const isStarted = e.kind === 'call' && (e.name === 'start_link' || libraryFunctions.get(calledName(e))?.does === 'starts cache');

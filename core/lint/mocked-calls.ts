@@ -7,7 +7,7 @@ import type { FileFacts } from '../elixir/facts';
 import { calledName } from '../elixir/ir';
 import { added, type Change, type Fault } from './gate/change';
 
-/** With Mock, Mimic, Patch or `:meck`. */
+/** Finds the tests that mock a function with Mock, Mimic, Patch or `:meck`. */
 const mocking = defineSearch('tests that mock', (called: string) => {
   const name = lastPart(called);
   const module = lastPart(called.slice(0, -name.length - 1)).replace(/\W/g, '\\$&');

@@ -1,11 +1,14 @@
-/** The rules of `check` whose findings two calls can show, and what a race needs for that. */
+/** The lint rules whose findings a race of two calls can reproduce, and how to set up that race. */
 
 export interface RaceShape {
-  /** Rows are always compared; other state needs `observe`. State of one node is raced on one, since two nodes would differ even after the fix. */
+  /**
+   * Where the contended state is. Database `rows` are always compared; other state needs `observe`. `node` state is raced on a single node,
+   * since two nodes would differ even after the fix.
+   */
   readonly state: 'rows' | 'node' | 'store';
-  /** The other call reads the state. Without it, the function races with itself. */
+  /** Whether the second call is a reader of the state. Otherwise the function races with itself. */
   readonly hasReader?: true;
-  /** It shows as a difference between one node and two, without an overlap. */
+  /** Whether the bug shows as a different outcome on two nodes than on one, even if the calls do not overlap. */
   readonly differsByNode?: true;
 }
 

@@ -10,7 +10,7 @@ export interface RetiredRule {
   readonly category: Rule['category'];
   /** Why it was retired, and what replaces it. */
   readonly reason: string;
-  /** The defect and its remedy, which still hold. */
+  /** An explanation of the defect and advice on it, both still valid. */
   readonly rationale: string;
   /** The rule that reports its findings now. That rule sets `formerRule` on them. */
   readonly mergedInto?: string;
@@ -65,7 +65,7 @@ export function retiredRule(id: string): RetiredRule | undefined {
   return retiredRules.find((rule) => rule.id === id);
 }
 
-/** The rule under each id that was merged into it, to look up the settings of those ids. */
+/** Returns a copy of the rule for each retired id that was merged into it, so that the settings of those ids can be looked up. */
 export const formerRulesOf = onceFor((rule: Rule): readonly Rule[] =>
   retiredRules.filter(({ mergedInto }) => mergedInto === rule.id).map(({ id }) => ({ ...rule, id })),
 );

@@ -1,4 +1,7 @@
-/** What a rule is, and what it says. Types only. */
+/**
+ * The types for writing a lint rule. A `Rule` declares `Triggers` that select files, and a `check` function that yields `Finding`s. A
+ * finding can have a `Fix`, which `--fix` applies, and `Suggestion`s, which a person picks.
+ */
 import type { Condition } from '../analysis/conditions';
 import type { FileFacts, Mfa } from '../elixir/facts';
 import type { ProjectContext, ProjectFacts } from '../project/project';
@@ -7,13 +10,13 @@ import type { Range, TextEdit } from '../text/positions';
 
 export type Severity = 'error' | 'warning' | 'info' | 'hint';
 
-/** The guarantee at stake. */
+/** The guarantee that the reported code puts at risk. */
 export type Category = 'consistency' | 'availability' | 'partition-tolerance' | 'time' | 'correctness' | 'security';
 
-/** A safe fix changes nothing but the defect; an unsafe one needs a person's eyes. */
+/** A safe fix changes nothing but the defect. An unsafe fix may change other behaviour, and needs review. */
 export type Safety = 'safe' | 'unsafe';
 
-/** A use case of the CAP design wizard, as `netsplit decide --kind` names it. */
+/** A use case of the design wizard, as passed to `netsplit decide --kind`. */
 export type DesignKind =
   | 'leader'
   | 'entity'
@@ -27,180 +30,219 @@ export type DesignKind =
   | 'configuration'
   | 'messaging';
 
-/** Its rationale and examples are its page, `docs/rules/ID.md`. */
+/** A lint rule. Its rationale and examples are in `docs/rules/ID.md`. */
 export interface Rule {
-  /** Kebab-case, names the pattern: file name, page, `Diagnostic.code`, settings key and comment. */
+  /**
+   * A kebab-case name for the reported pattern. Also used for the rule's file and page, as `Diagnostic.code`, and in settings and
+   * suppression comments.
+   */
   readonly id: string;
-  /** One sentence without a final explanation: what is wrong. */
+  /** One sentence that states what is wrong, without explaining why. */
   readonly summary: string;
   readonly category: Category;
-  /** Where another design may be the remedy: the use case at which *Design this…* opens the wizard. */
+  /** Set this if a different design may solve the problem. The editor's *Design this…* action opens the wizard at this use case. */
   readonly designKind?: DesignKind;
+  /** The default severity of the rule's findings. `severity.ts` describes how it is adjusted. */
   readonly severity: Severity;
-  /** Only in the strict profile, or where the user gives it a severity. */
+  /** The rule is off unless the user chooses the strict profile or gives the rule a severity. */
   readonly strict?: true;
-  /** It only matters where nodes talk to each other: in a project without a sign of that it speaks as `info`, and says what would raise it. */
+  /**
+   * The problem needs more than one node. If the project shows no sign of a cluster, errors and warnings are lowered to `info`, with a note
+   * of their severity in a cluster.
+   */
   readonly onlyInCluster?: true;
-  /** It reports that a store is on one node only, so the comment of `local-on-purpose.ts` turns it off too. */
+  /**
+   * The rule reports that a store exists on one node only. A comment that marks the store as intentionally local suppresses it too: see
+   * `local-on-purpose.ts`.
+   */
   readonly isAboutLocalStore?: true;
-  /** Ids of more specific rules. If one reports the same code, this rule's finding is dropped. */
+  /** Ids of more specific rules. If one of them reports overlapping code or the same line, this rule's finding is dropped. */
   readonly yieldsTo?: readonly string[];
-  /** Of two equally severe findings for one `defect`, the other rule's is shown. */
+  /** If another rule reports the same `Finding.defect` with equal severity, that rule's finding is shown instead. */
   readonly isFallback?: true;
-  /** The safety of this rule's fixes unless a fix says otherwise; absent when there is never one. */
+  /** The default safety of the rule's fixes. Omit it if the rule has no fixes. */
   readonly fixable?: Safety;
-  /** Some of its findings have suggestions. Those of class `lab` do not count. */
+  /** Set this if some findings have suggestions, not counting those of class `lab`. */
   readonly hasSuggestions?: true;
   readonly triggers: Triggers;
-  /** It follows calls through the summaries of the project, so a copy of the file with its wrappers expanded would show it nothing new. */
+  /**
+   * Set this if the rule follows calls through function summaries. `check` then gets the file as written; by default it gets a copy in
+   * which wrappers are inlined.
+   */
   readonly readsSummaries?: true;
-  /** A finding in inlined code is shown inside the wrapper or constant, if that is in the same file. The default is at the call. */
+  /**
+   * Shows a finding in inlined code at the wrapper's or constant's definition, if that is in the same file. The default is the call site.
+   */
   readonly reportsAtOrigin?: true;
-  /** Runs after all other rules, and is told by `context.suppressions` what became of the comments. */
+  /** For rules that check suppression comments: the rule runs after all others, and receives `context.suppressions`. */
   readonly last?: true;
+  /** Yields the findings in one Elixir file. The linter applies suppression comments and severities afterwards. */
   check(file: FileFacts, context: Context): Iterable<Finding>;
-  /** What is wrong in files of the project that are not Elixir, `vm.args` or a deployment file. Runs once for a project. */
+  /** Checks the project's non-Elixir files, such as `vm.args` or a Dockerfile. Runs once per project. */
   checkProject?(project: ProjectFacts): Iterable<ProjectFinding>;
 }
 
-/** What must occur in a file for the rule to have anything to say: the rule is not run, and the file not parsed, without it. */
+/**
+ * Cheap tests on a file's text that decide whether the rule runs, so that most files need no parsing. At least one entry of `calls`,
+ * `words` or `parts` must occur. `pattern` and `when`, if given, must match as well.
+ */
 export interface Triggers {
-  /** Calls: `:rpc.call`, `GenServer.multi_call/3`, or all of a module's functions, `:ra.*`. */
+  /** Functions that the file may call: `:rpc.call`, `GenServer.multi_call/3`, or `:ra.*` for any function of a module. */
   readonly calls?: readonly Mfa[];
-  /** Identifiers (also module attributes, atoms and keys) of which one must occur, whole words: `monitor_nodes`, `libcluster`. */
+  /** Whole identifiers, attribute names, atoms or keys, such as `monitor_nodes` or `libcluster`. */
   readonly words?: readonly string[];
-  /** Parts of identifiers of which one must occur, in lower case: `quorum` is found in `has_quorum?`. */
+  /** Lower-case substrings of identifiers, matched in any case: `quorum` matches `has_quorum?`. */
   readonly parts?: readonly string[];
-  /** Words of which one must occur in a file that is not Elixir for `checkProject` to run. */
+  /** The triggers for `checkProject`: one of these words must occur in a non-Elixir file. */
   readonly manifestWords?: readonly string[];
-  /** What must match besides, all of it, where the words alone are too common; without the `g` flag. */
+  /** Patterns that must all match too, for when the words alone are too common. Do not use the `g` flag. */
   readonly pattern?: RegExp | readonly RegExp[];
-  /** What must hold besides in a project. */
+  /** An extra condition that needs the project. If it returns false, the rule skips the file. Ignored when there is no project. */
   when?(file: Unparsed, project: ProjectFacts): boolean;
 }
 
-/** What is known of a file before it is parsed. */
+/** The view of a file that `Triggers.when` gets, before the file is parsed. */
 export interface Unparsed {
   readonly text: string;
-  /** Whether one of its functions, or of those in `from`, may get to each of the words through calls. */
+  /**
+   * Whether some function of the file may reach code that matches each of `words`, directly or through calls. `from` names the functions to
+   * start at, and `hops` limits the call depth.
+   */
   reaches(words: readonly RegExp[], limits?: { readonly from?: readonly string[]; readonly hops?: number }): boolean;
 }
 
-/** What a rule may know beside the file. */
+/** The information that `check` gets in addition to the file. */
 export interface Context extends ProjectContext {
-  /** The version that runs beside this one during a deployment: that of `--changed-since`. */
+  /** The project at the `--changed-since` revision: the old version that runs alongside this one during a deployment. */
   readonly previous?: ProjectFacts;
-  /** Of the file, in its order; only for rules that run last. */
+  /** The file's suppression comments in source order. Only set for rules with `last`. */
   readonly suppressions?: readonly Suppression[];
 }
 
-/** A comment `# netsplit:disable-…`, and what became of it. */
+/** A `# netsplit:disable-…` comment, and whether it suppressed anything. */
 export interface Suppression {
-  /** The whole comment. */
+  /** The range of the whole comment. */
   readonly range: Range;
-  /** What it says after `--`. */
+  /** The justification after `--`. */
   readonly reason?: string;
-  /** The rules that it names; none when it cannot be read. */
+  /** The rules that the comment names. Empty if it is malformed. */
   readonly rules: readonly SuppressedRule[];
-  /** Why it cannot be read: then it turns nothing off. */
+  /** Set if the comment is malformed, in which case it suppresses nothing. */
   readonly error?: SuppressionError;
 }
 
 export interface SuppressedRule {
   readonly id: string;
   readonly range: Range;
-  /** `undecided`: the rule did not run, or its silence proves nothing. */
+  /** Whether this id suppressed a finding. `undecided` means that the rule did not run, or could not check the file completely. */
   readonly effect: 'used' | 'unused' | 'undecided' | 'unknown rule';
-  /** Of an unknown rule: the one that is probably meant. */
+  /** For an unknown id, the most similar known one. */
   readonly nearest?: string;
 }
 
 export interface SuppressionError {
   readonly message: string;
   readonly range: Range;
-  /** What should stand in `range`, where that is known. */
+  /** The corrected text for `range`, if known. */
   readonly instead?: string;
 }
 
 /**
- * Why a finding holds, from the weakest reason to the strongest: a name is `absent` from a table, the code makes a `known-mistake`
- * that fails in every described version, or a name is a `misspelling` of one in the table.
+ * The evidence for a finding about a library's API, from weakest to strongest:
+ * - `absent`: a name is missing from the library's table in `core/libraries`.
+ * - `known-mistake`: the code fails in every version that the table describes.
+ * - `misspelling`: a name is a typo of one in the table.
  */
 export type Basis = 'absent' | 'known-mistake' | 'misspelling';
 
+/** One problem that a rule reports, at `range` in the checked file. */
 export interface Finding {
   readonly range: Range;
-  /** What happens, in the user's terms; then what to do. */
+  /** States what goes wrong, in the user's terms, and then what to do about it. */
   readonly message: string;
-  /** Where this finding weighs differently than the rule does. */
+  /** Overrides the rule's default severity. A severity that the user has configured still wins. */
   readonly severity?: Severity;
-  /** Why it holds, where it depends on a library's version. See `core/lint/coverage.ts`. */
+  /** Decides whether the finding is reported for library versions that our tables do not describe. See `coverage.ts`. */
   readonly basis?: Basis;
-  /** Where this finding differs from its rule in needing a second node. */
+  /** Overrides the rule's `onlyInCluster`. */
   readonly onlyInCluster?: boolean;
-  /** Where this finding is about another use case than its rule. */
+  /** Overrides the rule's `designKind`. */
   readonly designKind?: DesignKind;
-  /** True, but nothing to act on: only in the strict profile. */
+  /** Reports the finding only in the strict profile. Use it for findings that are correct but rarely worth acting on. */
   readonly strict?: boolean;
   readonly related?: readonly Related[];
   readonly fix?: Fix;
-  /** The best one first. It is called only when they are shown, after `check` has ended. */
+  /** Builds the suggestions, best first. Called on demand, after `check` has returned. */
   readonly suggestions?: () => readonly Suggestion[];
-  /** It is reported unless one of them holds in the project; without a project it is not. */
+  /** Conditions on the rest of the project. The finding is dropped if any of them holds, or if there is no project to check them in. */
   readonly unless?: readonly Condition[];
   /** The guard that makes this code correct. The finding is not reported, and `--why` names the guard. */
   readonly silencedBy?: Related | undefined;
-  /** What it is about: of several findings of a rule about one thing only the first in the file is reported. */
+  /** A key for the finding's subject. If a rule yields several findings with the same key in a file, only the first is reported. */
   readonly about?: string;
-  /** With `isAboutLocalStore`: the store, where the code names it. */
+  /** For rules with `isAboutLocalStore`: the store's kind and name, such as `Cachex :plans`, if known. */
   readonly store?: string;
-  /** Findings of a rule with the same cause in one file are shown as one. The others are its related places, and keep their edits. */
+  /**
+   * A key that groups one rule's findings in a file. A group is shown as one finding, with the others as related places that keep their
+   * edits.
+   */
   readonly cause?: string;
-  /** Findings of different rules in a file with the same `defect` are one. A comment or baseline for any of them silences it. */
+  /**
+   * A key shared by different rules that detect the same problem in a file. Only one rule's findings are shown, and a suppression comment
+   * or baseline entry for any of the rules applies to all.
+   */
   readonly defect?: string;
   /** The retired rule that used to report this finding. Settings, comments and baselines with that id apply to it. */
   readonly formerRule?: string;
-  /** Inlined code has two places: the call and the wrapper. This is the one not shown. Comments and baselines may refer to either. */
+  /**
+   * A finding in inlined code has two locations: the call site and the wrapper. This is the one that is not `range`. Suppression comments
+   * and baselines may refer to either.
+   */
   readonly alsoAt?: Range;
-  /** Where this used to be reported. A baseline that has all of these places knows it. */
+  /** Locations at which earlier releases reported this finding. A baseline that lists all of them still covers it. */
   readonly formerPlaces?: readonly { readonly path: string; readonly range: Range }[];
 }
 
 /** A finding in a file of the project that is not Elixir. */
 export interface ProjectFinding extends Finding {
-  /** Relative to the project's root, with `/`. */
+  /** The file's path relative to the project's root, with `/` separators. */
   readonly path: string;
 }
 
+/** A secondary location that helps to explain a finding, such as the write that follows a stale read. */
 export interface Related {
   readonly message: string;
   readonly range: Range;
-  /** Absent: the same file. */
+  /** The file that `range` is in. Defaults to the finding's file. */
   readonly path?: string;
 }
 
+/** An automatic correction in the finding's file. It is applied as written, without reformatting. */
 export interface Fix {
-  /** What it does, as the title of a `Label`: "Pass a timeout of 5 seconds". */
+  /** An imperative title, as in `Label`: "Pass a timeout of 5 seconds". */
   readonly title: string;
   readonly edits: readonly TextEdit[];
+  /** Overrides the rule's `fixable`. */
   readonly safety?: Safety;
 }
 
 /**
- * What an edit does, which decides how it is offered.
- * - `fix`: it corrects a call or a formula, uses the store's atomic operation, or adds a local setting. It is complete.
- * - `template`: it needs a value or a failure branch that only the user knows.
- * - `lab`: it is too invasive to offer unproven, so only `race --fix` and `drill --fix` try it.
+ * The class of a suggestion, which decides how it is offered.
+ * - `fix`: complete as it is. It corrects a call or a formula, uses the store's atomic operation, or adds a local setting.
+ * - `template`: needs a value or a failure branch that only the user can supply.
+ * - `lab`: too invasive to offer unproven, so only `race --fix` and `drill --fix` try it.
  */
 export type EditClass = 'fix' | 'template' | 'lab';
 
-/** An edit that a person chooses, and that `--fix` never applies. Write it with `edits/`; it is laid out before it is offered. */
+/**
+ * An edit that a person picks, and that `check --fix` never applies. Build it with the helpers in `edits/`; it is formatted automatically.
+ */
 export interface Suggestion extends Label {
   readonly class: EditClass;
   readonly edits: readonly SuggestedEdit[];
 }
 
 export interface SuggestedEdit extends TextEdit {
-  /** Another file, relative to the project's root. Absent: the file of the finding. */
+  /** The file to edit, relative to the project's root. Defaults to the finding's file. */
   readonly path?: string;
 }

@@ -1,17 +1,17 @@
 /**
- * The severity policy, for the editor and CI alike.
+ * The severity policy, shared by the editor and CI.
  *
- * 1. Whether a rule runs: the last matching override, else `rules`, else the profile. Without an override no rule runs in tests, and only
- *    errors are reported in scripts, which run by hand on one node.
- * 2. A severity that the user has set holds for every finding of the rule.
+ * 1. A rule's level comes from the last matching override, else `rules`, else the profile. Without an override, no rule runs in tests, and
+ *    only error rules run in scripts, which are started manually on one node.
+ * 2. A severity that the user has set applies to every finding of the rule.
  * 3. Otherwise a finding has its own severity, or its rule's.
- * 4. An error or warning in code that production does not compile, or that its configuration excludes, is lowered to `info`.
- * 5. An error or warning that needs a second node (`onlyInCluster`) is lowered to `info` where nothing shows one. `"cluster"` in the
- *    configuration decides that. Without it a cluster is shown by the project's dependencies, code or release files, or by the file's own calls
- *    of `Node`, `:rpc`, `:erpc`, `:global`, `:pg` and `:ra`, unless the deployment runs one instance. Packages and files outside of a project
- *    may run in a cluster. An election is its own sign of a cluster, so its rules are not `onlyInCluster`.
+ * 4. An error or warning is lowered to `info` if production does not compile the code, or its configuration excludes it.
+ * 5. An `onlyInCluster` error or warning is lowered to `info` if there is no sign of a cluster. The `"cluster"` setting decides this. If
+ *    it is unset, the signs are the project's dependencies, code and release files, and the file's own calls to `Node`, `:rpc`, `:erpc`,
+ *    `:global`, `:pg` and `:ra`, unless the deployment runs one instance. Packages and files outside a project count as clustered.
+ *    Leader election implies a cluster, so its rules are not `onlyInCluster`.
  *
- * Nothing else lowers a finding. In particular it does not matter whether anything calls the function: code is written before it is called.
+ * Nothing else lowers a finding. In particular, uncalled functions are reported as usual: code is written before it is called.
  */
 
 import { roleOf } from '../analysis/sources/file-role';
@@ -40,11 +40,11 @@ export function isConfigured(configuration: Configuration, rule: Rule, path: str
   return configuration.rules.has(rule.id) || overrideOf(configuration, rule, path) !== undefined;
 }
 
-/** What decides the severity of a rule's findings in one file. */
+/** The inputs that determine the severity of a rule's findings in one file. */
 export interface Circumstances {
   readonly level: Severity;
   readonly isConfigured: boolean;
-  /** `"cluster"` of the configuration. */
+  /** The configuration's `"cluster"` setting. */
   readonly cluster: boolean | undefined;
   readonly project: ProjectFacts | undefined;
   readonly file: FileFacts;
@@ -52,13 +52,13 @@ export interface Circumstances {
 
 export interface Weighed extends Finding {
   readonly severity: Severity;
-  /** The severity that it would have in a cluster, where it is lowered because nothing shows one. */
+  /** The original severity, if it was lowered because there is no sign of a cluster. */
   readonly loweredFrom?: Severity;
 }
 
 const longestMessage = 160;
 
-/** The finding with its severity. One that is lowered says so. */
+/** Returns the finding with its effective severity, and an explanation if that was lowered. */
 export function weigh(finding: Finding, rule: Rule, circumstances: Circumstances): Weighed {
   const { level } = circumstances;
   if (circumstances.isConfigured) return { ...finding, severity: level };
@@ -75,7 +75,10 @@ export function weigh(finding: Finding, rule: Rule, circumstances: Circumstances
   return { ...lowered(finding, { message, range: finding.range }), loweredFrom: severity };
 }
 
-/** The reason is added to the message where it fits, and as a related place where it does not or has a place of its own. */
+/**
+ * Lowers a finding to `info`. The reason is appended to the message if it fits. It becomes a related place if it does not fit, or has its
+ * own location.
+ */
 function lowered(finding: Finding, reason: Related): Weighed {
   const message = `${finding.message} ${reason.message}`;
   const fits = message.length <= longestMessage;
@@ -87,7 +90,10 @@ function mayRunInCluster({ cluster, project, file }: Circumstances): boolean {
   return cluster ?? (!project || evidenceOf(project) !== 'none' || isOwnSign(file, project));
 }
 
-/** A `{:global, name}` also works on one node, so it counts only until deployment files show how the project runs. */
+/**
+ * Whether the file itself indicates a cluster. `{:global, name}` also works on one node, so it counts only if no deployment file shows how
+ * the project runs.
+ */
 function isOwnSign(file: FileFacts, project: ProjectFacts): boolean {
   return (
     (!runsAlone(project) && callsDistribution(file)) || (project.replicas.length === 0 && !isUnreachable(project) && hasGlobalName(file))

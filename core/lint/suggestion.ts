@@ -1,4 +1,4 @@
-/** From the edits that a rule suggests to those that a person is offered: laid out, checked, in whole lines, with tab stops. */
+/** Prepares a rule's suggestion for the user: formats it, checks it with the gate, and converts it to whole-line edits with tab stops. */
 
 import { diffLines } from 'diff';
 import { firstFound, groupBy } from '../elixir/facts';
@@ -20,7 +20,7 @@ export interface Offer extends Suggestion {
   readonly edits: readonly OfferedEdit[];
 }
 
-/** Replaces whole lines: editors indent a snippet by what precedes it in its line. */
+/** An edit of whole lines. Editors would reindent a snippet that starts in the middle of a line. */
 export interface OfferedEdit extends SuggestedEdit {
   /** Offsets into `newText`, in order. */
   readonly tabStops?: readonly Range[];
@@ -36,7 +36,7 @@ export interface OfferContext extends GateContext {
   isElixir(path: string): boolean;
 }
 
-/** The suggestion as it is offered, or why it is not. */
+/** Returns the suggestion ready to apply, or the reason why it is refused. */
 export function offerOf({ edits, ...label }: Suggestion, context: OfferContext): Offer | Refusal {
   const { textOf } = context;
   const offered: OfferedEdit[] = [];
@@ -50,7 +50,7 @@ export function offerOf({ edits, ...label }: Suggestion, context: OfferContext):
     offered.push(...lineEdits(before, after).map((edit) => (ofFile[0]?.path === undefined ? edit : { ...edit, path })));
   }
   if (offered.length === 0) return { title: label.title, reason: 'changes nothing' };
-  // A shared helper may leave a value open, such as the name of an unknown application.
+  // A shared helper may have added a tab stop, such as for an unknown application name. That makes the edit a template.
   const editClass = label.class === 'fix' && hasTabStop(edits) ? 'template' : label.class;
   const refusal = refusalOf({ ...label, class: editClass }, files, context);
   return refusal ?? { ...labelOf(withMocks(label, files, context)), class: editClass, edits: offered };
@@ -67,7 +67,7 @@ function withMocks(label: Label, files: readonly EditedFile[], { options }: Offe
   return caveat ? { ...label, caveat: label.caveat ? `${label.caveat} ${caveat}` : caveat } : label;
 }
 
-/** In code that the formatter has not seen, only the new lines are laid out. */
+/** Formats the edited code. If the original lines did not conform to `mix format`, only the new lines are formatted. */
 function laidOut(before: string, edits: readonly TextEdit[], draft: Draft, { layout, width }: OfferContext): Draft {
   const whole = layout.layOut(draft, width);
   const old = { text: before, changed: edits.map(({ range }) => range), marks: [] };
@@ -77,16 +77,16 @@ function laidOut(before: string, edits: readonly TextEdit[], draft: Draft, { lay
   return layout.layOut({ ...draft, changed: lines.map(({ 0: line, index }) => ({ start: index, end: index + line.length })) }, width, true);
 }
 
-/** `Logger.warning` came with Elixir 1.11. */
+/** Whether `Logger.warning`, added in Elixir 1.11, is available. */
 function hasLoggerWarning(text: string, { options }: OfferContext): boolean {
   const [major, minor] = lowestVersion(options.context.project?.elixir?.requirement ?? '') ?? [1, 11];
   return major > 1 || minor >= 11 || text.includes('Logger.warning');
 }
 
-/** `Logger.warn` is deprecated in later versions, which the project may allow too. */
+/** Falls back to `Logger.error` rather than `Logger.warn`, which is deprecated in newer versions that the project may also support. */
 const loggingErrors = (edit: TextEdit): TextEdit => ({ ...edit, newText: edit.newText.replaceAll('Logger.warning(', 'Logger.error(') });
 
-/** The text after the edits, with the file's line ends, and with ranges in place of markers. */
+/** Applies the edits using the file's line endings, and converts tab stop markers to ranges. */
 function draftOf(before: string, edits: readonly TextEdit[]): Draft {
   const [changed, marks]: [Range[], Range[]] = [[], []];
   let [text, at, opened] = ['', 0, 0];

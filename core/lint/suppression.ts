@@ -1,6 +1,6 @@
 /**
- * Comments that turn rules off, in Credo's spelling: `# netsplit:disable-for-next-line RULE[, RULE] -- reason`; also `disable-for-this-line`,
- * `disable-for-this-file`, and `disable-for-lines:N` for the line of the comment and the N lines after it.
+ * Parses suppression comments, which follow Credo's syntax: `# netsplit:disable-for-next-line RULE[, RULE] -- reason`. The other forms are
+ * `disable-for-this-line`, `disable-for-this-file`, and `disable-for-lines:N` for the comment's line and the N lines after it.
  */
 import type { Comment, FileFacts } from '../elixir/facts';
 import { nearest } from '../text/nearest';
@@ -8,13 +8,13 @@ import { lineAt, lineStarts, type Range } from '../text/positions';
 import type { SuppressionError } from './rule';
 
 export interface Directive {
-  /** The whole comment. */
+  /** The range of the whole comment. */
   readonly range: Range;
-  /** None when the directive cannot be read. */
+  /** Empty if the directive is malformed. */
   readonly rules: readonly NamedRule[];
   readonly reason?: string;
   readonly error?: SuppressionError;
-  /** Whether it holds for what starts at this offset; for what is said about the comment itself it always does. */
+  /** Whether the directive applies to a finding that starts at `offset`. A valid directive always covers its own comment. */
   covers(offset: number): boolean;
 }
 
@@ -25,7 +25,7 @@ export interface NamedRule {
 
 const instructions = ['disable-for-next-line', 'disable-for-this-line', 'disable-for-this-file', 'disable-for-lines:N'];
 
-/** The directives of a file, in its order. */
+/** Returns the file's directives in source order. */
 export function parseDirectives(file: Pick<FileFacts, 'text' | 'comments'>): readonly Directive[] {
   const directives = file.comments.filter((comment) => directive.test(comment.text)).map(withoutTrailingBlanks);
   if (directives.length === 0) return [];
@@ -34,7 +34,7 @@ export function parseDirectives(file: Pick<FileFacts, 'text' | 'comments'>): rea
   return directives.map((comment) => parseDirective(comment, starts, isCode));
 }
 
-/** Beside `#` the `%%` of `vm.args`. */
+/** Matches a directive in a `#` comment, or in a `%%` comment as used in `vm.args`. */
 const directive = /^((?:#+|%%+)\s*netsplit:)([a-z]\S*)(.*)/s;
 
 function withoutTrailingBlanks({ text, range }: Comment): Comment {
@@ -77,7 +77,7 @@ function unreadable(comment: Comment, error: SuppressionError): Directive {
   return { range: comment.range, rules: [], error, covers: () => false };
 }
 
-/** The first and the last line for which an instruction holds, counted from 0; undefined when there is no such instruction. */
+/** Returns the first and last line (0-based) that an instruction covers, or undefined if the instruction is unknown. */
 function linesOf(
   instruction: string,
   line: number,
@@ -120,7 +120,7 @@ function namedRules(list: string, offset: number): readonly NamedRule[] {
   });
 }
 
-/** Tells lines that hold code from blank ones and from those with only a comment. */
+/** Returns a predicate for whether a line has code, rather than only whitespace or a comment. */
 function codeLines(file: Pick<FileFacts, 'text' | 'comments'>, starts: readonly number[]): (line: number) => boolean {
   const commentStarts = new Set(file.comments.map((comment) => comment.range.start));
   return (line) => {

@@ -1,4 +1,4 @@
-/** Data that people write into files: JSON with comments, or YAML, with the places of its parts. */
+/** Parses user-written data files (JSON with comments, or YAML), keeping source offsets for error messages. */
 import {
   createScanner,
   findNodeAtLocation,
@@ -13,17 +13,17 @@ import { isMap, isNode, isScalar, Lexer, parseAllDocuments, parseDocument } from
 import { codeFenceIn } from './code-fence';
 import { limits } from './limits';
 
-/** Where a part stands in its whole: keys and indices. */
+/** A path into a value, as keys and array indices. */
 type Segments = readonly (string | number)[];
 
-/** A value, and where its parts stand. */
+/** A parsed value, with a lookup for source offsets. */
 export interface ParsedData {
   readonly value: unknown;
-  /** The offset at which a part begins, or what holds it when it is missing. A path is as `steps[2].node`; empty for the whole. */
+  /** Returns the offset of the value at a path such as `steps[2].node`, or of its nearest existing ancestor. `''` is the root. */
   offsetOf(path: string): number;
 }
 
-/** Something that is not as the format wants it. */
+/** An error in a data file, with its offset. */
 export interface DataError {
   readonly message: string;
   readonly offset: number;
@@ -31,13 +31,13 @@ export interface DataError {
 
 interface Parsed {
   readonly value: unknown;
-  /** The offset at which a part begins; undefined where there is none. */
+  /** Returns the offset of the value at a path, or undefined if it does not exist. */
   offsetOf(segments: Segments): number | undefined;
 }
 
 type Outcome = Parsed | { readonly errors: readonly DataError[] };
 
-/** Parses the text of a file by the ending of its name; undefined for a name that is of neither format. */
+/** Parses a file as JSON or YAML, depending on its extension. Returns undefined for any other extension. */
 export function parseData(name: string, text: string): ParsedData | { readonly errors: readonly DataError[] } | undefined {
   const parse = parsers[/\.[^.]*$/.exec(name)?.[0].toLowerCase() ?? ''];
   if (!parse) return undefined;
@@ -62,12 +62,12 @@ function* yamlTokens(text: string): Iterable<Token> {
   let offset = 0;
   for (const token of new Lexer().lex(text)) {
     yield [token, offset];
-    // The lexer's own marks are not in the text.
+    // The lexer also emits control tokens that do not occur in the text.
     if (text.startsWith(token, offset)) offset += token.length;
   }
 }
 
-/** Where a text passes a limit. The parsers recurse, and compare each key of YAML with all before it. */
+/** Checks the depth and size limits before parsing. The parsers are recursive, and the YAML parser is quadratic in the number of keys. */
 function excessIn(tokens: Iterable<Token>): DataError | undefined {
   const { dataEntries, dataDepth } = limits;
   let [entries, depth] = [0, 0];
@@ -94,7 +94,7 @@ function segmentsOf(errorPath: string): Segments {
   return [...errorPath.matchAll(/\[(\d+)\]|[^.[\]]+/g)].map((match) => (match[1] === undefined ? match[0] : Number(match[1])));
 }
 
-/** Where the part stands, or what holds it when it is missing. */
+/** Returns the offset of the value at a path, or of its nearest existing ancestor. */
 function nearestOffset({ offsetOf }: Parsed, segments: Segments): number {
   for (let length = segments.length; length > 0; length--) {
     const offset = offsetOf(segments.slice(0, length));
@@ -127,7 +127,7 @@ function keyOf(node: Node | undefined): Node | undefined {
   return node?.parent?.type === 'property' ? node.parent.children?.[0] : undefined;
 }
 
-/** Keys that an object has twice: of which JSON would take the last without a word. */
+/** Reports duplicate keys, for which a JSON parser would silently keep the last value. */
 function duplicates(text: string): readonly DataError[] {
   const errors: DataError[] = [];
   const open: Set<string>[] = [];
@@ -149,10 +149,10 @@ function phrase(code: string): string {
 }
 
 function parseYaml(written: string): Outcome {
-  // The parser knows neither a lone CR as a line end nor a no-break space after a key. Offsets stay the same.
+  // Normalize lone CRs and no-break spaces after a key, which the parser does not accept. Offsets are unchanged.
   const text = written.replace(/\r(?!\n)/g, '\n').replace(/(?<=\w:)\u00a0/g, ' ');
   const documents = parseAllDocuments(text, { prettyErrors: false });
-  // A `---` with nothing after it starts an empty document, which says nothing.
+  // Ignore empty documents, such as the one after a trailing `---`.
   const [document = parseDocument(text, { prettyErrors: false }), second] = documents.filter(
     ({ contents, errors }) => errors.length > 0 || !(contents === null || (isScalar(contents) && contents.source === '')),
   );
@@ -172,7 +172,7 @@ function parseYaml(written: string): Outcome {
       },
     };
   } catch (error) {
-    // Aliases that would grow without end.
+    // `toJS` throws if aliases expand excessively.
     return { errors: [{ message: error instanceof Error ? error.message : String(error), offset: 0 }] };
   }
 }

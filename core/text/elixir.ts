@@ -1,6 +1,6 @@
 /** Elixir literals and file names, for the race files and drill files that the lab and the server write. */
 
-/** A string literal without interpolation. */
+/** Returns `text` as an Elixir string literal, escaping quotes, interpolation and control characters. */
 export function elixirString(text: string): string {
   const escaped = text
     .replace(/["\\]|#(?=\{)/g, '\\$&')

@@ -6,7 +6,7 @@ export type Encoding = 'utf-8' | 'utf-8-bom' | 'utf-16le' | 'utf-16le-bom' | 'ut
 /** The text has no byte order mark. `reason` completes "the file is …". */
 export type Decoded = { readonly text: string; readonly encoding: Encoding } | { readonly reason: string };
 
-// Node and browsers both have these two, but the language's own library does not declare them.
+// Node and browsers both have these two classes, but TypeScript's ES library does not declare them.
 declare const TextDecoder: new (label: string, options?: { fatal?: boolean; ignoreBOM?: boolean }) => { decode(bytes: Uint8Array): string };
 declare const TextEncoder: new () => { encode(text: string): Uint8Array };
 
@@ -28,7 +28,7 @@ export function decodeText(bytes: Uint8Array): Decoded {
   }
 }
 
-/** For a file that is only read: bytes that cannot be decoded become U+FFFD. */
+/** Decodes invalid bytes as U+FFFD. Use it only for files that are never written back. */
 export function decodeLossy(bytes: Uint8Array): string {
   const decoded = decodeText(bytes);
   return 'text' in decoded ? decoded.text : lossyUtf8.decode(bytes);
@@ -47,7 +47,7 @@ export const isUtf16 = (encoding: Encoding = 'utf-8'): boolean => encoding.start
 
 export const hasBom = (encoding: Encoding = 'utf-8'): boolean => encoding.endsWith('-bom');
 
-/** Undefined for binary data. */
+/** Detects the encoding. Returns undefined for binary data. */
 function encodingOf(bytes: Uint8Array): Encoding | undefined {
   if (startsWith(bytes, 0xff, 0xfe)) return 'utf-16le-bom';
   if (startsWith(bytes, 0xfe, 0xff)) return 'utf-16be-bom';
@@ -71,7 +71,7 @@ function isMostlyAscii(bytes: Uint8Array, isLittleEndian: boolean): boolean {
 
 const startsWith = (bytes: Uint8Array, ...start: readonly number[]): boolean => start.every((byte, at) => bytes[at] === byte);
 
-/** Builds of Node without full ICU cannot decode big-endian UTF-16. */
+/** Converts big-endian UTF-16 to little-endian, because Node builds without full ICU cannot decode the former. */
 const swapped = (bytes: Uint8Array): Uint8Array => Uint8Array.from(bytes, (byte, at) => bytes[at ^ 1] ?? byte);
 
 function firstInvalidLine(bytes: Uint8Array): number {

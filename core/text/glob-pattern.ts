@@ -10,7 +10,7 @@ type Step = (starts: Offsets, subject: Subject) => Offsets;
 
 interface Subject {
   readonly path: string;
-  /** The ends of each group, by its start. */
+  /** A cache: for each group and start offset, the offsets at which a match can end. */
   readonly known: Map<Step, Map<number, Offsets>>;
 }
 
@@ -58,7 +58,7 @@ function group(text: string, at: number): Parsed | undefined {
   if (operator === '!') return [cached(except(step, inner.includes('*'))), length];
   if (operator) return [quantified(step, operator), length];
   const suffix = /^[?+](?!\()/.exec(text.slice(end + 1, end + 3))?.[0];
-  // Parentheses may also be part of a name.
+  // Also match the parentheses literally, since a file name may contain them.
   return suffix ? [quantified(step, suffix), length + 1] : [anyOf([step, literal(`(${inner})`)]), length];
 }
 
@@ -104,7 +104,7 @@ function brackets(text: string, at: number): Parsed | undefined {
   );
   const ranges = [...listed.matchAll(/(.)(?:-(.))?/gs)].map(([, first = '', last = first]) => ({ first, last }));
   const step = character((one) => ranges.some(({ first, last }) => first <= one && one <= last) === !negation);
-  // Brackets may also be part of a name.
+  // Also match the brackets literally, since a file name may contain them.
   const one = anyOf([step, literal(whole)]);
   return /^\+(?!\()/.test(text.slice(at + whole.length)) ? [repeated(one), whole.length + 1] : [one, whole.length];
 }
@@ -142,7 +142,7 @@ function character(accepts: (character: string) => boolean): Step {
     new Set([...starts].filter((at) => at < path.length && path[at] !== '/' && accepts(path.charAt(at))).map((at) => at + 1));
 }
 
-/** Any number of characters other than `stop`. */
+/** Matches any number of characters other than `stop`. */
 function run(stop?: string): Step {
   return (starts, { path }) => {
     const ends = new Set(starts);
@@ -167,7 +167,10 @@ function repeated(step: Step): Step {
   };
 }
 
-/** Text within a name that does not start with a match of `step`; with `whole`, that is not itself a match. Takes one start. */
+/**
+ * Implements `!(…)`: matches text within one path segment that does not start with a match of `step`, or with `whole`, that is not exactly
+ * such a match. Must be called with a single start offset.
+ */
 function except(step: Step, whole: boolean): Step {
   return (start, subject) => {
     const matched = step(start, subject);
@@ -175,7 +178,7 @@ function except(step: Step, whole: boolean): Step {
   };
 }
 
-/** Runs the step once for each start, which keeps nested groups polynomial. */
+/** Caches the step's result for each start offset, which keeps nested groups polynomial. */
 function cached(step: Step): Step {
   return (starts, subject) => {
     const known = subject.known.get(step) ?? new Map<number, Offsets>();

@@ -1,14 +1,14 @@
-/** Which paths globs name, in the language of `.gitignore`. A project writes them, so matching takes no longer than they and the path are long. */
+/** Matches paths against globs in `.gitignore` syntax. The globs come from the checked project, so matching time must be bounded. */
 import ignore from 'ignore';
 
-/** The only things that the library takes longer for: `**` in a pattern, and folders in a path. Nobody needs more. */
+/** The `ignore` library gets slow with many `**` in a pattern or many folders in a path. Real projects stay below these limits. */
 const maxGlobstars = 3;
 const maxFolders = 50;
 
-/** `true` for a path that is named, `false` for one that is named by a glob with `!`, undefined for others. The path of a folder ends with `/`. */
+/** Returns true if a path matches, false if a `!` glob negates it, and undefined otherwise. A folder's path must end with `/`. */
 export type Matcher = (path: string) => boolean | undefined;
 
-/** The later glob wins; what is below a folder that is named is named as well. */
+/** Later globs win. If a folder matches, so does everything in it. */
 export function createMatcher(globs: readonly string[], ignoreCase = false): Matcher {
   const matcher = ignore({ ignorecase: ignoreCase, allowRelativePaths: true }).add(
     globs.filter((glob) => globstarsIn(glob) <= maxGlobstars),
@@ -24,7 +24,7 @@ function globstarsIn(glob: string): number {
   return glob.split('**').length - 1;
 }
 
-/** The globs of a `.gitignore`. */
+/** Creates a matcher from the contents of a `.gitignore`. */
 export function ignoreFileMatcher(text: string, ignoreCase = false): Matcher {
   return createMatcher(text.replace(/^\uFEFF/, '').split(/\r?\n/), ignoreCase);
 }

@@ -3,8 +3,8 @@
 export const ignoreFilter = 'test_ignore_filters: [&String.ends_with?(&1, [".race.exs", ".drill.exs"])]';
 
 /**
- * What to tell the user after a race file or a drill file is saved in the project with this `mix.exs`, if anything. `mix test` does not
- * read the `test` directory of an umbrella's root.
+ * Returns advice to add `ignoreFilter` to `mix.exs`, shown after saving a race or drill file. Undefined if the files are already ignored,
+ * or at an umbrella's root, whose `test` directory `mix test` does not read.
  */
 export function ignoreFilterAdviceFor(mixExs: string, kind: 'race' | 'drill'): string | undefined {
   const isIgnored = (kind === 'race' ? /\.race\\?\./ : /\.drill\\?\./).test(mixExs);

@@ -1,10 +1,13 @@
-/** What an edit is called where it is offered. */
+/** The title and caveat with which an edit is shown to the user. */
 import { enumerated } from './words';
 
 export interface Label {
-  /** A menu entry: a short imperative without backticks, of at most 60 characters. It has no name from the user's code. */
+  /** The menu entry: an imperative of at most 60 characters, without backticks or names from the user's code. */
   readonly title: string;
-  /** Sentences on what the user must know or do that the diff does not show: "Run `mix deps.get`." The hover, the preview and the CLI show it. */
+  /**
+   * Anything that the user must know or do beyond the diff, in sentences: "Run `mix deps.get`." Shown in the hover, the preview and the
+   * CLI.
+   */
   readonly caveat?: string | undefined;
 }
 
@@ -14,7 +17,10 @@ export function labelOf(label: Label | string): Label {
   return { title: label.title, ...(label.caveat && { caveat: label.caveat }) };
 }
 
-/** The caveats of a finding's suggestions with each sentence once: what only one of them says, and what several have in common. */
+/**
+ * Deduplicates the caveats of a finding's suggestions. `own` has each suggestion's unique sentences, and `shared` those that several have
+ * in common.
+ */
 export function caveatsOf(labels: readonly Label[]): { readonly own: readonly string[]; readonly shared: readonly string[] } {
   const sentences = labels.map(({ caveat }) => caveat?.split(/(?<=\.) (?=[A-Z`])/) ?? []);
   const holdersOf = (sentence: string) => sentences.flatMap((ofOne, index) => (ofOne.includes(sentence) ? [index + 1] : []));

@@ -1,14 +1,14 @@
-/** The limits on what a user gives Netsplit. A flag and a file share one, and docs/cli.md lists this table. */
+/** Limits on user input. A flag and the equivalent file setting have the same limit. docs/cli.md lists this table. */
 
 export interface Limit {
-  /** What is limited, as Markdown. */
+  /** A description of the limited input, in Markdown. */
   readonly of: string;
-  /** Absent where nothing is too little. */
+  /** The minimum, if there is one. */
   readonly least?: number;
   readonly most: number;
   /** Absent for a count. */
   readonly unit?: 'bytes' | 'ms';
-  /** What happens past it, if the command is not refused. */
+  /** Describes the effect of exceeding the limit. If absent, the command fails. */
   readonly past?: string;
 }
 

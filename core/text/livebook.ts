@@ -4,7 +4,7 @@ import { lineStarts, type Range } from './positions';
 export const isNotebook = (path: string): boolean => /\.livemd$/i.test(path);
 
 const fenceLine = /^([ \t]*)(`{3,}|~{3,})/;
-/** Says that the next block is shown, not run. */
+/** Matches Livebook's annotation for a code block that is only displayed, not run. */
 const notCode = /^<!--\s*livebook:.*"(?:force_markdown|output)"\s*:\s*true/;
 const listItem = /^(?:[-*+]|\d+[.)])[ \t]/;
 
@@ -35,7 +35,10 @@ export function elixirCells(text: string): readonly Range[] {
   return open?.isCell ? [...cells, { start: open.start, end: text.length }] : cells;
 }
 
-/** The Elixir of a file. Of a notebook all else becomes spaces, so its cells are one script and every offset stays. */
+/**
+ * Returns a file's Elixir source. In a notebook, everything outside the cells becomes spaces, which gives one script with unchanged
+ * offsets.
+ */
 export function codeOf(path: string, text: string): string {
   if (!isNotebook(path)) return text;
   const blank = (start: number, end?: number): string => text.slice(start, end).replace(/[^\r\n]/g, ' ');

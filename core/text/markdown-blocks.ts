@@ -1,4 +1,4 @@
-/** The blocks and sections of a Markdown file. Only the build and the tests read Markdown: the product carries the result, and no parser. */
+/** Splits Markdown into blocks and sections. Only the build and the tests use this, so the product needs no Markdown parser. */
 import { lexer, type Token, type Tokens } from 'marked';
 import type { Range } from './positions';
 
@@ -9,14 +9,14 @@ export interface Block extends Range {
   readonly line: number;
 }
 
-/** A heading, and the blocks up to the next one that is not deeper. */
+/** A heading, and the blocks up to the next heading of the same or a higher level. */
 export interface Section {
   readonly title: string;
   readonly heading: Block;
   readonly blocks: Block[];
 }
 
-/** The text to which the ranges of blocks refer. */
+/** Removes a byte order mark and normalizes line endings. The ranges of blocks refer to the result. */
 export const withLineFeeds = (source: string): string => source.replace(/^\uFEFF/, '').replace(/\r\n?/g, '\n');
 
 export function blocksOf(text: string): readonly Block[] {

@@ -1,11 +1,11 @@
-/** Small pieces of Markdown that documents share. */
+/** Helpers for generating Markdown. */
 
-/** Text as Markdown shows it literally: for names that people gave. */
+/** Escapes Markdown syntax and replaces line breaks with spaces, for user-supplied names. */
 export function plain(text: string): string {
   return text.replace(/[\\`*[\]<>#|~&]|(?<![\p{L}\p{N}])_|_(?![\p{L}\p{N}])/gu, '\\$&').replace(/[\r\n]+/g, ' ');
 }
 
-/** Prose as Markdown: what stands between back ticks is code, and everything else is shown literally. */
+/** Escapes Markdown syntax, but keeps backtick spans as code. */
 export function proseMarkdown(text: string): string {
   return text
     .split('`')
@@ -13,7 +13,7 @@ export function proseMarkdown(text: string): string {
     .join('');
 }
 
-/** Text as code on one line, with a fence that is longer than any in the text. */
+/** Wraps text in an inline code span, delimited by more backticks than any run in the text. */
 export function codeSpan(text: string): string {
   const longest = [...text.matchAll(/`+/g)].reduce((most, [run]) => Math.max(most, run.length), 0);
   const fence = '`'.repeat(longest + 1);
@@ -43,12 +43,12 @@ export function fenced(language: string, code: string): readonly string[] {
   return [`${fence}${language}`, code.trimEnd(), fence, ''];
 }
 
-/** References as bare links. */
+/** Returns a bullet list of the distinct URLs, as autolinks. */
 export function links(urls: readonly string[]): readonly string[] {
   return bullets([...new Set(urls)].map((url) => `<${url}>`));
 }
 
-/** Lines as a text without blank lines at its ends, with one line end at the end. */
+/** Joins lines into a document. Collapses repeated blank lines, trims them at both ends, and ends with one newline. */
 export function joinLines(lines: readonly string[]): string {
   return `${lines
     .join('\n')
@@ -61,12 +61,12 @@ function cell(text: string): string {
   return text.replace(/[\r\n]+/g, ' ').replace(/(?<!\\)\|/g, '\\|');
 }
 
-/** A name from the project as code. A back tick within it would end the code. */
+/** Wraps a name in backticks. Backticks inside it become `'`, since they would end the span. */
 export function code(name: string): string {
   return `\`${name.replaceAll('`', "'").replace(/\s+/g, ' ')}\``;
 }
 
-/** The language of a file, for fences: Elixir unless the name says otherwise. */
+/** Returns the code fence language for a file: `elixir` if there is no path, and `''` for an unknown type. */
 export function languageOf(path: string | undefined): string {
   if (path === undefined || /\.exs?$/.test(path)) return 'elixir';
   if (/\.ya?ml$/.test(path)) return 'yaml';

@@ -25,7 +25,7 @@ export function maskCode(lines: readonly string[], isElixir: boolean): readonly 
     const name = secretName.exec(line);
     if (!name) return line;
     const isCookie = /cookie/i.test(line);
-    // A clause that only takes a secret, as in `def write(token) do`, has ordinary code in its body.
+    // If the secret is only a parameter, as in `def write(token) do`, do not mask the body.
     const isParameter = /(?:\bdo|->)$/.test(line.trimEnd()) && !/^\s*defp? \w*$/.test(line.slice(0, name.index));
     if (!isParameter) statement = { indentation, isCookie };
     return maskFrom(line, name.index + name[0].length, isCookie);

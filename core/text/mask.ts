@@ -36,17 +36,17 @@ const secrets: readonly RegExp[] = [
   /()\b(?:eyJ[\w.-]{16,4096}|A[KS]IA[A-Z0-9]{16}|(?:gh[pousr]_|github_pat_|xox[a-z]-|[sr]k_(?:live|test)_|f[mo][12]_)[\w-]{10,1024})/g,
 ];
 
-/** Join wrapped lines first: a secret is recognised by what precedes it on its line. */
+/** Replaces secrets with `***`. Join wrapped lines first, because a secret is recognised by the text before it. */
 export function mask(text: string): string {
   return maskWith(text, () => hidden);
 }
 
-/** `hide` returns what stands in place of a secret. */
+/** Like `mask`, but `hide` computes the replacement for each secret. */
 export function maskWith(text: string, hide: (secret: string) => string): string {
   return secrets.reduce((masked, secret) => masked.replace(secret, (all, before: string) => before + hide(all.slice(before.length))), text);
 }
 
-/** A line of Elixir is masked only if it may hold a literal secret: `token: token` is a fencing token. */
+/** Masks a line of Elixir only if it has a quote or mentions a cookie. Code such as `token: token` contains no literal secret. */
 export function maskElixir(line: string): string {
   return /cookie|["']/i.test(line) ? mask(line) : line;
 }

@@ -1,7 +1,10 @@
-/** "Did you mean": the known name that a mistyped one stands for. */
+/** Finds "Did you mean" corrections for mistyped names. */
 import { distance } from 'fastest-levenshtein';
 
-/** The known name that was probably meant, or undefined when none is near: few letters differ, or it has all the words of `word`. */
+/**
+ * Returns the closest known name within a small edit distance, or else one that has all hyphen-separated words of `word`. Undefined if
+ * there is neither.
+ */
 export function nearest(word: string, known: Iterable<string>): string | undefined {
   const lower = word.toLowerCase();
   const parts = lower.split('-').filter((part) => part !== '');
@@ -9,7 +12,7 @@ export function nearest(word: string, known: Iterable<string>): string | undefin
   let containing: string | undefined;
   for (const name of known) {
     const away = distance(lower, name.toLowerCase());
-    // Swapped letters count as two, and keep the length.
+    // In a tie, prefer a name of the same length: swapped letters count as two edits, but keep the length.
     const winsTie = away === best?.distance && name.length === word.length && best.name.length !== word.length;
     if (away <= Math.max(2, Math.floor(word.length / 4)) && (away < (best?.distance ?? word.length) || winsTie))
       best = { name, distance: away };
@@ -19,7 +22,7 @@ export function nearest(word: string, known: Iterable<string>): string | undefin
   return best?.name ?? containing;
 }
 
-/** ` Did you mean …?` for the end of an error, or nothing. */
+/** Returns " Did you mean …?" to append to an error message, or `''` if no name is close. */
 export function didYouMean(word: string, known: Iterable<string>): string {
   const meant = nearest(word, known);
   return meant === undefined ? '' : ` Did you mean \`${meant}\`?`;

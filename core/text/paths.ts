@@ -1,11 +1,11 @@
-/** Paths with `/`, as projects name their files. */
+/** Helpers for project paths, which always use `/`. */
 
 /** The directory of a path; empty at the root. */
 export function directoryOf(path: string): string {
   return path.slice(0, Math.max(0, path.lastIndexOf('/')));
 }
 
-/** A path without `.` and `..`, which stop at the root; `/` in front is kept. */
+/** Resolves `.` and `..` segments, never going above the root. Keeps a leading `/`. */
 export function normalisePath(path: string): string {
   const parts: string[] = [];
   for (const part of path.split('/')) {

@@ -1,12 +1,12 @@
-/** Text as every part of Netsplit sees it: half-open ranges of UTF-16 offsets, and edits. */
+/** Ranges, positions and text edits. All offsets are in UTF-16 code units. */
 
 /** A half-open range `[start, end)` of UTF-16 code units. */
 export interface Range {
   readonly start: number;
   readonly end: number;
-  /** Of code that runs here but is written elsewhere, such as in a wrapper: what is written there. */
+  /** For code inlined from elsewhere, such as a wrapper: its source text at the definition. */
   readonly text?: string | undefined;
-  /** For such code, its source range if that is in the same file. In a `Wrapper` it is relative to the start of the body. */
+  /** For inlined code: the range of its definition, if that is in the same file. In a `Wrapper` it is relative to the start of the body. */
   readonly origin?: Range | undefined;
   /** For an argument of an inlined wrapper of the same file, where the wrapper uses the parameter. */
   readonly usedAt?: Range | undefined;
@@ -18,7 +18,7 @@ export interface TextEdit {
   readonly newText: string;
 }
 
-/** A place for people: line and column count from 1, columns in UTF-16 code units. */
+/** A position for display. Line and column are 1-based, and columns count UTF-16 code units. */
 export interface Position {
   readonly line: number;
   readonly column: number;
@@ -83,13 +83,13 @@ export function indentationAt(text: string, offset: number): string {
   return /^[ \t]*/.exec(text.slice(start, offset))?.[0] ?? '';
 }
 
-/** How this text ends its lines: that of its first line end. */
+/** Returns the text's line ending style, judged by its first line. */
 export function lineEnding(text: string): '\n' | '\r\n' {
   const at = text.indexOf('\n');
   return at > 0 && text.charCodeAt(at - 1) === 13 ? '\r\n' : '\n';
 }
 
-/** A template string's text: without its first line break, the white space of its last line, and the indentation all lines share. */
+/** Removes a template string's first line break, trailing whitespace and common indentation. */
 export function dedent(text: string): string {
   const lines = text
     .replace(/^[ \t]*\r?\n/, '')
@@ -100,7 +100,7 @@ export function dedent(text: string): string {
   return lines.map((line) => line.slice(shared)).join('\n');
 }
 
-/** The one edit that turns a text into another. */
+/** Returns the smallest single edit that turns `before` into `after`. */
 export function difference(before: string, after: string): TextEdit {
   const limit = Math.min(before.length, after.length);
   let start = 0;
@@ -117,10 +117,10 @@ export interface Place {
   readonly range: Range;
 }
 
-/** The one stretch outside of which two texts are the same. */
+/** Returns the span in which two texts differ, by trimming their common prefix and suffix. */
 export function changeBetween(before: string, after: string): { readonly start: number; readonly oldEnd: number; readonly newEnd: number } {
   let [start, oldEnd, newEnd] = [0, before.length, after.length];
-  // Comparing whole pieces is many times faster.
+  // Comparing chunks is many times faster than comparing single characters.
   const piece = 512;
   while (start + piece <= oldEnd && before.slice(start, start + piece) === after.slice(start, start + piece)) start += piece;
   while (start < oldEnd && before.charCodeAt(start) === after.charCodeAt(start)) start++;

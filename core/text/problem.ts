@@ -1,9 +1,9 @@
-/** Why a text was not understood in full. Such a file is named, and is not counted as checked. */
+/** The reason why a file could not be fully parsed. Such a file is reported to the user, and does not count as checked. */
 
 export interface ReadProblem {
-  /** `template`: the file is not meant to be valid as it stands, so it is left out of the count without being named. */
+  /** A `template` is not meant to be valid code, so it is neither counted nor reported. */
   readonly kind: 'syntax' | 'limit' | 'template';
-  /** Offset of the place. */
+  /** The offset of the problem in the text. */
   readonly at: number;
   /** Begins in lower case and has no full stop: "syntax error: `(` is never closed". */
   readonly cause: string;

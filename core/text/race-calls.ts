@@ -1,4 +1,4 @@
-/** What the two calls of a race are named wherever its steps are shown. */
+/** Display names for the two calls of a race. */
 
 /** In a crash, call `b` is the retry of call `a`. */
 export function callName(side: 'a' | 'b', isRetry: boolean | undefined): string {
@@ -6,5 +6,5 @@ export function callName(side: 'a' | 'b', isRetry: boolean | undefined): string 
   return side === 'a' ? 'first run' : 'retry';
 }
 
-/** Stands in the column of a retry that has no step. */
+/** Shown in the retry's column if the retry performed no steps. */
 export const idleRetry = 'returns without a step';

@@ -1,22 +1,25 @@
-/** What a failing run of `netsplit race` saw, as far as an edit needs it. It has names and places, and no value of a row. Types only. */
+/**
+ * The observations from a failing `netsplit race` run that are needed to build a fix. They include names and source locations, but no row
+ * values. Types only.
+ */
 
 export interface Evidence {
   /** The two calls of an interleaving, or the one that was killed. */
   readonly calls: readonly SeenCall[];
-  /** The tables that the calls name, and those that these refer to. */
+  /** The tables that the calls query, and the tables that their foreign keys refer to. */
   readonly tables: Readonly<Record<string, SeenTable>>;
-  /** The call was killed and run again. Its steps are those of a whole run. */
+  /** Whether the call was killed and retried. Its `steps` are then those of an uninterrupted run. */
   readonly isCrash: boolean;
   readonly isSqlite?: boolean;
 }
 
 export interface SeenCall {
-  /** `Shop.buy/2`, or the source of a call that is no plain function call. */
+  /** The function, such as `Shop.buy/2`, or the source text if the call is a more complex expression. */
   readonly name: string;
   readonly steps: readonly SeenStep[];
-  /** It returns an error when it runs after the other call. */
+  /** Whether the call returns an error when it runs after the other call. */
   readonly isRefusedSecond: boolean;
-  /** In a serial order it changes rows and returns an error, so an error must not roll it back. */
+  /** Whether, in a serial run, the call changes rows and returns an error. A fix must then not roll back on error. */
   readonly writesAndFails: boolean;
 }
 
@@ -27,39 +30,42 @@ export interface SeenFrame {
 }
 
 export interface SeenStep {
-  /** `effect` is what no rollback undoes: a mail, a broadcast, a call of a provider. */
+  /** `effect` is a side effect that a rollback cannot undo: a mail, a broadcast or a request to an external service. */
   readonly does: 'read' | 'lock' | 'insert' | 'update' | 'delete' | 'effect';
   /** The table that is written or selected from comes first. */
   readonly tables: readonly string[];
   /** Innermost first. */
   readonly stack: readonly SeenFrame[];
   readonly isInTransaction: boolean;
-  /** The step loads this argument before the call, which uses these fields of it. */
+  /** Set if the step runs before the call, to load the argument at `index`. `fields` are the fields of it that the call uses. */
   readonly argument?: { readonly index: number; readonly fields: readonly string[] };
-  /** The parts of a read's `WHERE` that `AND` joins. */
+  /** The `AND`-joined conditions in a read's `WHERE` clause. */
   readonly conditions?: readonly Condition[];
-  /** The query counts, sums or ranks the rows that match, so it is no check for uniqueness. */
+  /** The query counts, sums or ranks the matching rows, so it is not a uniqueness check. */
   readonly expectsSeveral?: true;
-  /** The read that the failure is reported at. After a crash: the writes that belong together. */
+  /** Marks the read at which the failure is reported, or after a crash, the writes that must be atomic. */
   readonly isBlamed?: true;
 }
 
 export type Condition =
   /** A column is compared with one parameter, or with a list of them. */
   | { readonly test: 'parameter' | 'list'; readonly table: string; readonly column: string }
-  /** A column is compared with what the query has written out: `sql` is `status = 'open'`. */
+  /** A column is compared with a literal. `sql` is the whole test, such as `status = 'open'`. */
   | { readonly test: 'constant'; readonly table: string; readonly column: string; readonly sql: string }
   | { readonly test: 'other'; readonly table?: string; readonly column?: string };
 
 export interface SeenTable {
-  /** The primary key, where it is one column. */
+  /** The primary key, if it is a single column. */
   readonly key?: string;
-  /** By column: the table that its foreign key refers to. */
+  /** Maps each foreign key column to the table that it refers to. */
   readonly references: Readonly<Record<string, string>>;
   /** The columns whose values can be too long for an index. */
   readonly unbounded?: readonly string[];
-  /** The columns that the calls changed in rows that were there. */
+  /** The columns that the calls changed in existing rows, each with its kind of value. */
   readonly changed: Readonly<Record<string, 'number' | 'time' | 'other'>>;
-  /** Both calls inserted a row. These are the columns in which the two agree, and those shared without a race: with an earlier row, or in a serial order. */
+  /**
+   * Set if both calls inserted a row. `columns` have equal values in the two rows. `earlier` lists sets of columns that are duplicated even
+   * without a race: by an existing row, or in a serial run.
+   */
   readonly twins?: { readonly columns: readonly string[]; readonly earlier: readonly (readonly string[])[] };
 }

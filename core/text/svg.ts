@@ -1,4 +1,4 @@
-/** What the simulator's drawings and the picture of a drill are made of. All text is escaped. */
+/** SVG helpers for the diagrams of the simulator and of drills. All text is escaped. */
 
 /** Pixels, or a percentage. */
 type Coordinate = number | string;
@@ -17,7 +17,7 @@ export function clockFace(x: number, y: number): string {
   return `<circle class="clock" cx="${x}" cy="${y}" r="8"/><path class="clock" d="M${x} ${y - 5}v5h4"/>`;
 }
 
-/** About how wide a small text is; a little more, so that none is cut off. */
+/** Estimates the width of small text in pixels, generously, so that it is not clipped. */
 export function widthOf(content: string): number {
   return 7 * content.length + 6;
 }

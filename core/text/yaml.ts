@@ -34,7 +34,7 @@ export function readDocuments(text: string, read: (tree: YamlTree) => void): Rea
       if (document.errors.length === 0) read(treeOf(document, targets, spend));
     }
   } catch (error) {
-    // Besides the limit of steps, a stack overflow: the parser recurses on nesting.
+    // A `RangeError` is either our step limit, or a stack overflow in the recursive parser.
     if (!(error instanceof RangeError)) throw error;
     first ??= steps > stepLimit ? tooManyEntries : nestedTooDeeply;
   }
@@ -58,7 +58,7 @@ function inspect(document: Document): { readonly targets: ReadonlyMap<Alias, Nod
         return;
       }
       if (node.anchor) anchors.set(node.anchor, node);
-      // Pasted from a web page. YAML takes it for a letter, so the file may be valid and still mean something else.
+      // Detect a no-break space pasted from a web page. YAML treats it as a letter, so the file may parse but mean something else.
       const pasted = isScalar(node) && node.type === 'PLAIN' ? /^(?:[\w./-]+:|-)?(?=\u00A0)/.exec(String(node.value)) : null;
       if (pasted) error ??= syntaxError(offset + pasted[0].length, 'a no-break space (U+00A0) is used instead of a space');
     },

@@ -1,4 +1,4 @@
-/** What `mix format` does around code that spans lines: `do` blocks, clause bodies on their own lines, blank lines. */
+/** Imitates how `mix format` treats multi-line code: `do` blocks, clause bodies on their own lines, and blank lines. */
 
 import { lineEnding } from '../../text/positions';
 import type { SyntaxNode } from '../node';
@@ -16,7 +16,7 @@ import {
   sourceOf,
 } from './page';
 
-/** The next change to the blocks that an edit touched, outermost first; undefined when they are laid out. */
+/** Returns the next formatting step for the edited blocks, outermost first, or undefined if none is needed. */
 export function nextBlockStep(page: Page): Step | undefined {
   const open = [page.tree.root];
   for (let node = open.pop(); node; node = open.pop()) {
@@ -49,7 +49,7 @@ function keywordsToBlock(page: Page, node: SyntaxNode): Step | undefined {
   const edits = sections.flatMap(({ name, value }) => {
     const [first, last] = [value.kids[0], value.kids.at(-1)];
     const isGroup = value.kind === 'block' && first && last;
-    // Comments may stand between the parenthesis and the first statement.
+    // Keep any comments between the parenthesis and the first statement.
     const inner = isGroup ? { start: value.start + 1 + page.text.slice(value.start + 1).search(/\S/), end: last.end } : value;
     const [opening, ...shifts] = moveToNewLine(page, inner, column + 2);
     const keyword = name === 'do' ? ' do' : `${newLine}else`;
@@ -60,7 +60,7 @@ function keywordsToBlock(page: Page, node: SyntaxNode): Step | undefined {
   return [...edits, { range: { start: before, end: node.end }, newText: `${newLine}end` }];
 }
 
-/** `x = case … end`, a pipeline or a call over several lines begins below the `=`. */
+/** Moves a multi-line right-hand side (`case … end`, a pipeline, a call) to the line below its `=`. */
 function breakAssignment(page: Page, node: SyntaxNode): Step | undefined {
   const [left, right] = node.kids;
   if (operatorOf(page, node) !== '=' || !left || !right || !onOneLine(page, left.end, right.start)) return undefined;
@@ -68,7 +68,7 @@ function breakAssignment(page: Page, node: SyntaxNode): Step | undefined {
   return movesDown && isMultiline(page, right) ? moveToNewLine(page, right, indentOf(page, left.start) + 2) : undefined;
 }
 
-/** A value that has become short enough moves up behind its `=`. */
+/** Moves a right-hand side back onto the line of its `=` if it now fits. */
 function joinAssignment(page: Page, node: SyntaxNode): Step | undefined {
   const [left, right] = node.kids;
   if (operatorOf(page, node) !== '=' || !left || !right || onOneLine(page, left.end, right.start) || !isTouched(page, right))
@@ -77,7 +77,7 @@ function joinAssignment(page: Page, node: SyntaxNode): Step | undefined {
   return fits && !isMultiline(page, right) ? [{ range: { start: left.end, end: right.start }, newText: ' = ' }] : undefined;
 }
 
-/** Once one clause has its body on lines of its own, all have, with blank lines between them. */
+/** If one clause spans several lines, puts every clause body on its own line, with blank lines between the clauses. */
 function breakClauses(page: Page, node: SyntaxNode): Step | undefined {
   const clauses = node.kids.filter(({ kind }) => kind === 'stab_clause');
   if (!clauses.some((clause) => isMultiline(page, clause) && isTouched(page, node))) return undefined;
@@ -92,7 +92,7 @@ function breakClauses(page: Page, node: SyntaxNode): Step | undefined {
   return firstOf(clauses, (before, after) => blankLineBetween(page, before, after));
 }
 
-/** `fn x -> body end` with its body and `end` on lines of their own. */
+/** Breaks `fn x -> body end` so that the body and `end` each start a line. */
 export function breakFn(page: Page, fn: SyntaxNode, column: number): Step | undefined {
   const statements = fn.kids[0]?.kids.find(({ kind }) => kind === 'body')?.kids ?? [];
   const [first, last] = [statements[0], statements.at(-1)];
@@ -103,7 +103,7 @@ export function breakFn(page: Page, fn: SyntaxNode, column: number): Step | unde
 const holdsStatements = (page: Page, node: SyntaxNode): boolean =>
   node === page.tree.root || /^(?:body|block|(?:do|else|after)_block)$/.test(node.kind);
 
-/** A statement over several lines has a blank line on either side, except below an attribute or a comment. */
+/** Adds blank lines around a multi-line statement, except below an attribute or a comment. Collapses repeated blank lines. */
 function separate(page: Page, node: SyntaxNode): Step | undefined {
   if (!holdsStatements(page, node)) return undefined;
   const statements = node.kids.filter(({ kind }) => kind !== 'stab_clause' && !kind.endsWith('_block'));

@@ -14,14 +14,14 @@ export const defaultWidth = 98;
 
 export interface Draft {
   readonly text: string;
-  /** What an edit changed. */
+  /** The ranges of `text` that an edit changed. */
   readonly changed: readonly Range[];
-  /** Places to keep track of, such as tab stops. */
+  /** Ranges to keep up to date while formatting, such as tab stops. */
   readonly marks: readonly Range[];
 }
 
 export interface Layout {
-  /** The draft as the formatter would write it; as it is if it has a syntax error. `isConfined`: no other lines change to match. */
+  /** Formats the changed lines. A draft with a syntax error is returned as is. With `isConfined`, neighbouring lines are not adjusted. */
   layOut(draft: Draft, width: number, isConfined?: boolean): Draft;
   parses(text: string): boolean;
 }
@@ -52,7 +52,7 @@ export async function loadLayout(): Promise<Layout> {
   };
 }
 
-/** Where a range is after the edits. What is inserted at one of its ends stays outside. */
+/** Maps a range to its position after the edits. Text inserted at either end stays outside the range. */
 function moved({ start, end }: Range, edits: readonly TextEdit[]): Range {
   const growth = (before: readonly TextEdit[]): number =>
     before.reduce((sum, { range, newText }) => sum + newText.length - (range.end - range.start), 0);

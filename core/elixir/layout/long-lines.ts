@@ -1,4 +1,4 @@
-/** Where `mix format` breaks a line that is too long: at the outermost construct that can break there. */
+/** Breaks long lines as `mix format` does: at the outermost construct that allows a break. */
 
 import { overlaps, type Range } from '../../text/positions';
 import type { SyntaxNode } from '../node';
@@ -22,14 +22,14 @@ interface Line extends Range {
   readonly page: Page;
 }
 
-/** The next break in a touched line that is too long; undefined when none is left that can be broken. */
+/** Returns the next break for an edited line that is too long, or undefined if no such line can be broken. */
 export function nextBreak(page: Page): Step | undefined {
   const { text, tree, width } = page;
   for (const touched of page.touched) {
     for (let start = touched.start; start < touched.end; start = text.indexOf('\n', start) + 1 || text.length) {
       const whole = { start, end: lineEnd(text, start) };
       const code = text.slice(start, tree.comments.find((comment) => overlaps(comment, whole))?.start ?? whole.end).trimEnd();
-      // The formatter does not count the `do` of a block, except behind a guard.
+      // The formatter does not count a trailing `do` towards the line length, except after a guard.
       if ([...(/\bwhen\b/.test(code) ? code : code.replace(/ do$/, ''))].length <= width) continue;
       const step = breakWithin({ page, start, end: start + code.length }, tree.root, indentOf(page, start));
       if (step) return step;
@@ -42,12 +42,12 @@ const isOn = ({ start, end }: Line, offset: number): boolean => start <= offset 
 
 const fitsUpTo = ({ page }: Line, offset: number): boolean => columnOf(page, offset) <= page.width;
 
-/** `nesting` is the column that a closing bracket of this node gets. */
+/** Breaks the line at `node`, or else at one of its descendants. `nesting` is the column for the node's closing bracket. */
 function breakWithin(line: Line, node: SyntaxNode, nesting: number): Step | undefined {
   if (/^(?:string|charlist|sigil|quoted_atom)$/.test(node.kind)) return undefined;
   const own = breakNode(line, node, nesting);
   if (own) return own;
-  // The last part that begins within the width is the one that does not fit.
+  // Start with the last child that begins within the width, since that is the one that overflows.
   const kids = node.kids.filter((kid) => overlaps(kid, line));
   const fitting = kids.filter(({ start }) => start < line.start || fitsUpTo(line, start + 1));
   for (const kid of fitting.reverse()) {
@@ -63,7 +63,7 @@ function nestingOf(line: Line, parent: SyntaxNode, kid: SyntaxNode, nesting: num
   if (parent.kind === 'tuple') return isOn(line, parent.start) ? columnOf(page, parent.start) + 1 : nesting;
   if (operatorOf(page, parent) === 'when' && kid === parent.kids[1]) return columnOf(page, kid.start);
   const isBare = parent.kind === 'arguments' && !hasParentheses(page, parent) && kid.kind !== 'keywords';
-  // `@options [` closes below the `@`.
+  // In `@options [`, the closing bracket aligns with the `@`, not with the argument.
   const hangs = kid === parent.kids.at(-1) && (kid.kind === 'list' || kid.kind === 'map') && isOn(line, parent.start);
   return isBare && !hangs ? columnOf(page, parent.start) : nesting;
 }
@@ -106,7 +106,7 @@ function opensOnLine(line: Line, value: SyntaxNode): boolean {
   return fitsUpTo(line, page.text.indexOf(opening, value.start) + opening.length);
 }
 
-/** `key: value` and `pattern = value`. */
+/** Moves the value of `key: value` or `pattern = value` to the next line. */
 function breakBeforeValue(line: Line, left: SyntaxNode | undefined, value: SyntaxNode | undefined, nesting: number): Step | undefined {
   if (!left || !value || !isOn(line, left.end - 1) || !isOn(line, value.start) || opensOnLine(line, value)) return undefined;
   return moveToNewLine(line.page, value, nesting + 2);
@@ -127,7 +127,7 @@ function breakOperator(line: Line, node: SyntaxNode, nesting: number): Step | un
   if (operator === '=') return fitsUpTo(line, at + 1) ? breakBeforeValue(line, left, right, nesting) : undefined;
   if (/^(?:in|not in|\.\.|\/\/|\\\\|::|\|)$/.test(operator) || !fitsUpTo(line, at + operator.length)) return undefined;
   if (/^(?:==|!=|===|!==|=~|<-)$/.test(operator) && opensOnLine(line, right)) return undefined;
-  // A chain that goes on from the line above keeps its indentation.
+  // An operator chain that continues from the previous line keeps its indentation.
   return moveToNewLine(page, right, isOn(line, node.start) ? nesting + 2 : indentOf(page, line.start));
 }
 
@@ -139,7 +139,7 @@ function pipesOf(page: Page, node: SyntaxNode): readonly number[] {
 const itemsOf = (nodes: readonly SyntaxNode[]): readonly SyntaxNode[] =>
   nodes.flatMap((node) => (node.kind === 'keywords' ? node.kids : node));
 
-/** `def f(x), do: …`, `config :app, key: value` and `with a <- b, c <- d do`. */
+/** Breaks a call without parentheses, such as `def f(x), do: …`, `config :app, key: value` or `with a <- b, c <- d do`. */
 function breakBareCall(line: Line, { kids: [, args] }: SyntaxNode, nesting: number): Step | undefined {
   const { page } = line;
   if (args?.kind !== 'arguments' || hasParentheses(page, args) || !isOn(line, args.start)) return undefined;
@@ -179,7 +179,10 @@ function breakItems(line: Line, node: SyntaxNode, nesting: number): Step | undef
   ];
 }
 
-/** A tuple fills its lines: it breaks before the first item that does not fit. Its keywords are one item, and break only on a line of their own. */
+/**
+ * Breaks a tuple before the first item that does not fit. Trailing keywords count as one item, and are split only once they are on their
+ * own line.
+ */
 function breakTuple(line: Line, node: SyntaxNode): Step | undefined {
   const { page } = line;
   const [items, last] = [node.kids, node.kids.at(-1)];

@@ -1,4 +1,4 @@
-/** A parsed text as lines and columns, and the whitespace edits that layout is made of. */
+/** The parsed text being formatted, with helpers for lines, columns and whitespace edits. */
 
 import { indentationAt, lineEnding, overlaps, type Range, type TextEdit } from '../../text/positions';
 import type { SyntaxNode, SyntaxTree } from '../node';
@@ -8,13 +8,13 @@ export interface Page {
   readonly tree: SyntaxTree;
   /** The `line_length` of the formatter. */
   readonly width: number;
-  /** Whole lines that an edit has changed. Nothing else is laid out, except to match them. */
+  /** The whole lines that an edit has changed. Other lines are only reformatted to stay consistent with these. */
   readonly touched: readonly Range[];
-  /** Not even to match them. */
+  /** If true, lines outside `touched` are not reformatted even for consistency. */
   readonly isConfined: boolean;
 }
 
-/** Whitespace edits that go together. */
+/** Formatting edits that must be applied together. */
 export type Step = readonly TextEdit[];
 
 export const lineStart = (text: string, offset: number): number => (offset === 0 ? 0 : text.lastIndexOf('\n', offset - 1) + 1);
@@ -31,7 +31,7 @@ export const indentOf = ({ text }: Page, offset: number): number => indentationA
 
 export const onOneLine = ({ text }: Page, start: number, end: number): boolean => lineEnd(text, start) >= end;
 
-/** The range of the last clause of a block includes the line break behind it. */
+/** Ignores trailing whitespace, because the range of a block's last clause includes the line break after it. */
 export const isMultiline = (page: Page, range: Range): boolean => sourceOf(page, range).trimEnd().includes('\n');
 
 export const sourceOf = ({ text }: Page, { start, end }: Range): string => text.slice(start, end);

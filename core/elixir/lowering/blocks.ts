@@ -7,17 +7,17 @@ import { type IrBuilder, type Mutable, rangeOf } from './ir-builder';
 import { keywordName } from './literals';
 import { pattern, splitGuard } from './patterns';
 
-/** A call as it is written, which may be a special form. */
+/** The syntax nodes of a call, which may turn out to be a special form. */
 export interface WrittenCall {
   readonly node: SyntaxNode;
   readonly range: Range;
   readonly argsNode: SyntaxNode | undefined;
   readonly doNode: SyntaxNode | undefined;
-  /** What comes through `|>`. */
+  /** The left side of `|>`, already lowered. */
   readonly piped: Expr | undefined;
 }
 
-/** What a special form returns when the call is none: it is lowered as a call, so that nothing may have been lowered yet. */
+/** Returned by a special form's handler to have the node lowered as an ordinary call. The handler must not have lowered any part of it. */
 export const notSpecial = Symbol('not a special form');
 
 export type Section = 'do' | 'else' | 'rescue' | 'catch' | 'after';
@@ -35,7 +35,7 @@ function isSection(name: string): name is Section {
   return name === 'do' || name === 'else' || name === 'rescue' || name === 'catch' || name === 'after';
 }
 
-/** The nodes of a block given as `do … end` or as `do: …`, by keyword. */
+/** Splits a call into its arguments, its blocks (`do … end` or `do: …`) by keyword, and its other keyword options. */
 export function sections(
   ir: IrBuilder,
   { argsNode, doNode }: WrittenCall,
@@ -74,7 +74,7 @@ function clausesIn(node: SyntaxNode): readonly SyntaxNode[] {
   return inside.some((n) => n.kind === 'stab_clause') ? inside : [node];
 }
 
-/** `fallback`: where an empty block stands, at its end. */
+/** Lowers the nodes of one section to a block. An empty block is positioned at the end of `fallback`. */
 export function sectionBlock(ir: IrBuilder, nodes: readonly SyntaxNode[], fallback: Range, scope: Scope): Expr {
   const first = nodes[0];
   const last = nodes.at(-1);
@@ -82,7 +82,7 @@ export function sectionBlock(ir: IrBuilder, nodes: readonly SyntaxNode[], fallba
   return ir.block(nodes, range, inner(scope));
 }
 
-/** `conditions`: what stands before the arrow is evaluated, not matched. */
+/** Lowers `->` clauses. With `conditions`, their left sides are expressions rather than patterns, as in `cond`. */
 export function clauses(ir: IrBuilder, nodes: readonly SyntaxNode[], scope: Scope, conditions = false): Clause[] {
   return nodes.filter((n) => n.kind === 'stab_clause').map((n) => stabClause(ir, n, scope, conditions));
 }

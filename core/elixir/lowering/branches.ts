@@ -1,4 +1,4 @@
-/** `case`, `if`, `with`, `for`, `receive` and `try`. */
+/** Lowers `case`, `if`, `with`, `for`, `receive` and `try`. */
 import type { Range } from '../../text/positions';
 import type { Clause, Expr } from '../ir';
 import type { SyntaxNode } from '../node';

@@ -1,4 +1,4 @@
-/** Calls: of functions and of macros that are not special forms, also through `|>` and `apply/3`. */
+/** Lowers calls to functions and ordinary macros, including those through `|>` and `apply/3`. */
 
 import { functionsThat, namesOf } from '../../libraries/functions';
 import type { Range } from '../../text/positions';
@@ -79,7 +79,7 @@ function parensOf(ir: IrBuilder, argsNode: SyntaxNode | undefined): Range | unde
   return { start: argsNode.start + 1, end: Math.max(argsNode.start + 1, argsNode.end - 1) };
 }
 
-/** `apply(Module, :name, [arguments])` is the call itself. */
+/** Lowers `apply(Module, :name, [arguments])` to the direct call. */
 function appliedCall(ir: IrBuilder, range: Range, callee: Range, args: readonly Expr[], scope: Scope): Expr | undefined {
   const [module, name, list] = args;
   if (!module || name?.kind !== 'atom' || list?.kind !== 'list' || list.tail) return undefined;

@@ -1,4 +1,4 @@
-/** `&`: a function that is named, or one that is written with placeholders. */
+/** Lowers `&`: either a named function (`&fun/1`) or an expression with placeholders (`&(&1 + 1)`). */
 import type { Range } from '../../text/positions';
 import type { Expr } from '../ir';
 import type { SyntaxNode } from '../node';
@@ -30,7 +30,7 @@ export function capture(ir: IrBuilder, operand: SyntaxNode, range: Range, scope:
   return ir.add({ kind: 'fn', clauses: [clause], capture: true, range, id: ir.exprs.length });
 }
 
-/** `&Store.get/1`. */
+/** Lowers a capture such as `&Store.get/1`. */
 function captureOf(ir: IrBuilder, target: SyntaxNode, arity: number, range: Range, scope: Scope): Expr | undefined {
   if (target.kind === 'identifier') {
     const name = ir.source(target);

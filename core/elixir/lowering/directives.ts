@@ -1,4 +1,4 @@
-/** `alias`, `require`, `import` and `use`: they change the scope, and are no code themselves. */
+/** Handles `alias`, `require`, `import` and `use`. They update the scope and yield no expression. */
 
 import { knownBehaviours } from '../../libraries/functions';
 import type { Range } from '../../text/positions';
@@ -67,7 +67,7 @@ export function useDirective(ir: IrBuilder, argsNode: SyntaxNode, range: Range, 
   return undefined;
 }
 
-/** Each of them may read the file of its macro again. */
+/** Limits the `use` directives expanded per file, since each may reread the file that defines its macro. */
 const mostExpanded = 20;
 
 function bring({ aliases, imports, behaviours, functions }: Brought, into: OpenModule, scope: Scope): void {

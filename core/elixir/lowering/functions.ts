@@ -56,7 +56,7 @@ export function headOf(ir: IrBuilder, argsNode: SyntaxNode): Head | undefined {
   return { name, nameNode: target, params, defaults: params.filter((p) => defaultOf(ir, p) !== undefined).length, ...withGuard };
 }
 
-/** The pattern and the value of `pattern \\\\ value`. */
+/** Splits a parameter with a default, `pattern \\ value`, into its two sides. */
 function defaultOf(ir: IrBuilder, node: SyntaxNode): [SyntaxNode, SyntaxNode] | undefined {
   if (node.kind !== 'binary_operator') return undefined;
   const [left, right] = node.kids;

@@ -1,4 +1,4 @@
-/** The IR of one text while it is made: what every part of the lowering reads and adds to. */
+/** The mutable state shared by all lowering functions while they build the IR of one file. */
 
 import type { Range } from '../../text/positions';
 import type { FunctionClause, FunctionDef, ModuleDef } from '../facts';
@@ -6,7 +6,7 @@ import { type Call, type Capture, depthLimit, type Expr } from '../ir';
 import type { NodeKind, SyntaxNode } from '../node';
 import type { Expanding, Scope } from '../scope';
 
-/** Elixir has no longer ones, and rules match names with patterns that only short ones are for. */
+/** Elixir's limit for atoms. Longer names are truncated, because the rules' regular expressions assume short input. */
 const longestName = 255;
 const names: ReadonlySet<NodeKind> = new Set(['identifier', 'alias', 'atom', 'keyword']);
 const hash = 35;
@@ -25,7 +25,7 @@ export interface OpenModule extends Mutable<Omit<ModuleDef, 'uses' | 'behaviours
   readonly body: Expr[];
 }
 
-/** The expression of a node, or undefined for what is not code: definitions, directives, docs. */
+/** Lowers a node. Returns undefined for nodes that yield no expression: definitions, directives and docs. */
 export type Lower = (ir: IrBuilder, node: SyntaxNode, scope: Scope) => Expr | undefined;
 
 export const rangeOf = (node: SyntaxNode): Range => ({ start: node.start, end: node.end });
@@ -41,7 +41,7 @@ export class IrBuilder {
   functions = new Map<string, OpenFunction>();
   /** Highest placeholder (`&2`) seen in the capture that is being lowered. */
   placeholders = 0;
-  /** How many `use`s have brought something. */
+  /** The number of `use` directives expanded so far. */
   expanded = 0;
   /** Where the depth limit was first reached. */
   tooDeepAt: number | undefined;
@@ -56,14 +56,14 @@ export class IrBuilder {
     this.lower = lower;
   }
 
-  // --- the text
+  // --- source text
 
   source(node: SyntaxNode): string {
     const isTooLong = node.end - node.start > longestName && names.has(node.kind);
     return this.text.slice(node.start, isTooLong ? node.start + longestName : node.end);
   }
 
-  /** Where the operator between two operands stands; comments may stand there too. */
+  /** Returns the range of the operator between two operands, skipping whitespace and comments. */
   operatorRange(left: SyntaxNode, right: SyntaxNode): Range {
     const { text } = this;
     const limit = right.start;
@@ -94,7 +94,7 @@ export class IrBuilder {
 
   // --- expressions
 
-  /** Takes an expression up; its `id` is the number of those before it, so that it has to be read after its parts are lowered. */
+  /** Registers an expression. Its `id` must be `exprs.length`, read after its children have been lowered. */
   add<E extends Expr>(expr: E): E {
     this.exprs.push(expr);
     return expr;
@@ -132,7 +132,7 @@ export class IrBuilder {
     return this.add({ kind: 'unknown', children, range: rangeOf(node), id: this.exprs.length });
   }
 
-  /** The expression of a node, or undefined for what is not code. */
+  /** Lowers a node, up to the depth limit. Returns undefined for definitions, directives and docs. */
   expr(node: SyntaxNode, scope: Scope): Expr | undefined {
     if (this.depth >= depthLimit) {
       this.tooDeepAt ??= node.start;
@@ -152,7 +152,7 @@ export class IrBuilder {
     return nodes.map((node) => this.value(node, scope));
   }
 
-  /** The expressions of those nodes that are code. */
+  /** Lowers the nodes, and drops those that yield no expression. */
   statements(nodes: readonly SyntaxNode[], scope: Scope): Expr[] {
     const lowered: Expr[] = [];
     for (const node of nodes) {
@@ -162,7 +162,7 @@ export class IrBuilder {
     return lowered;
   }
 
-  /** Statements as one expression. */
+  /** Lowers statements to a block, or to the statement itself if there is only one. */
   block(nodes: readonly SyntaxNode[], range: Range, scope: Scope): Expr {
     const body = this.statements(nodes, scope);
     const only = body[0];
@@ -174,7 +174,7 @@ export class IrBuilder {
   }
 }
 
-/** By `Module.function`, with `?` for a module that is not known. */
+/** Adds a call or capture under the key `Module.function`, with `?` for an unknown module. */
 function index<E extends Call | Capture>(known: Map<string, E[]>, expr: E): void {
   const key = `${expr.module ?? '?'}.${expr.name}`;
   const same = known.get(key);
@@ -182,7 +182,7 @@ function index<E extends Call | Capture>(known: Map<string, E[]>, expr: E): void
   else known.set(key, [expr]);
 }
 
-/** White space, as `\s` has it. */
+/** Whether a UTF-16 code unit matches `\s`. */
 function isBlank(unit: number): boolean {
   return unit === 32 || (unit >= 9 && unit <= 13) || (unit >= 160 && /\s/.test(String.fromCharCode(unit)));
 }

@@ -1,4 +1,4 @@
-/** Texts, sigils, lists, maps and their pairs. */
+/** Lowers strings, sigils, lists, maps and their pairs. */
 import type { Range } from '../../text/positions';
 import type { Expr, Pair } from '../ir';
 import type { SyntaxNode } from '../node';
@@ -8,7 +8,7 @@ import { type IrBuilder, rangeOf } from './ir-builder';
 export function quotedAtom(ir: IrBuilder, node: SyntaxNode, range: Range, scope: Scope): Expr {
   const parts = stringParts(ir, node, scope);
   const inside = parts.filter((part) => typeof part !== 'string');
-  // An atom with interpolation is only known when it runs.
+  // The value of an interpolated atom is only known at runtime.
   return inside.length > 0 ? ir.unknown(node, inside) : ir.add({ kind: 'atom', value: parts.join(''), range, id: ir.exprs.length });
 }
 
@@ -120,7 +120,7 @@ function wordList(ir: IrBuilder, node: SyntaxNode, range: Range, scope: Scope): 
 }
 
 export function sigil(ir: IrBuilder, node: SyntaxNode, range: Range, scope: Scope): Expr {
-  // A sigil that begins with an interpolation, as `~w(#{hosts})` does, is there to split it.
+  // Skip a `~w` that starts with an interpolation: `~w(#{hosts})` splits the value into an unknown number of words.
   if (/^~w[^\w#]+\w/.test(ir.source(node)) && node.kids.at(-1)?.kind !== 'sigil_modifiers') return wordList(ir, node, range, scope);
   let name = '';
   let modifiers = '';

@@ -1,4 +1,4 @@
-/** Modules, protocols and structs, and what stands outside of them. */
+/** Lowers modules, protocols, structs, and the code outside any module. */
 
 import { knownBehaviours } from '../../libraries/functions';
 import type { Range } from '../../text/positions';
@@ -10,7 +10,7 @@ import { definitions, headOf } from './functions';
 import { type IrBuilder, type OpenModule, rangeOf } from './ir-builder';
 import { moduleName } from './names';
 
-/** Their blocks define nothing in the module around them. */
+/** A `def` inside one of these blocks does not belong to the enclosing module. */
 const opaqueBlocks: ReadonlySet<string> = new Set(['defmodule', 'defprotocol', 'defimpl', 'quote']);
 
 export function defmodule(ir: IrBuilder, kind: string, call: WrittenCall, argsNode: SyntaxNode, scope: Scope): undefined {
@@ -31,7 +31,7 @@ export function defmodule(ir: IrBuilder, kind: string, call: WrittenCall, argsNo
   return undefined;
 }
 
-/** The file's code outside of modules. Functions that stand there (a fragment, a page of documentation) are those of a module without a name. */
+/** Lowers the top level of a file. If it has a bare `def`, as a documentation snippet may, it is treated as a module with an empty name. */
 export function lowerScript(ir: IrBuilder, root: SyntaxNode): Expr {
   const scope = rootScope();
   const fragment = new Map<string, Set<number>>();
@@ -42,7 +42,7 @@ export function lowerScript(ir: IrBuilder, root: SyntaxNode): Expr {
   return ir.add({ kind: 'block', body, range, id: ir.exprs.length });
 }
 
-/** Quoted code has no facts, unless it is what a `use` brings. */
+/** Lowers `quote` to an opaque node. Its contents are lowered only when a `use` is being expanded. */
 export function quote(ir: IrBuilder, { node, range, doNode }: WrittenCall, scope: Scope): Expr {
   const { quotes, user } = ir.expanding;
   if (doNode && user !== undefined && quotes?.has(range.start))
@@ -93,7 +93,7 @@ function inModule(
   return own.body;
 }
 
-/** `defimpl P, for: [A, B]` defines a module for each. */
+/** Returns the full names of the defined modules. `defimpl P, for: [A, B]` defines one for each type. */
 function moduleFullNames(
   ir: IrBuilder,
   kind: string,

@@ -1,4 +1,4 @@
-/** What names stand for: modules, functions, variables. */
+/** Resolves names to modules, functions and variables. */
 import type { Range } from '../../text/positions';
 import type { Expr } from '../ir';
 import { bareKernelFunctions } from '../kernel';
@@ -24,7 +24,7 @@ export function functionName(ir: IrBuilder, node: SyntaxNode): string {
   return raw.startsWith('"') ? raw.slice(1, -1) : raw;
 }
 
-/** A name by itself: a variable, or a call without parentheses. */
+/** Lowers a bare identifier to a variable, or to a call without parentheses. */
 export function identifier(ir: IrBuilder, node: SyntaxNode, range: Range, scope: Scope): Expr {
   const name = ir.source(node);
   if (name === '__MODULE__' && scope.module) return ir.add({ kind: 'alias', name: scope.module, range, id: ir.exprs.length });
@@ -38,7 +38,7 @@ export function identifier(ir: IrBuilder, node: SyntaxNode, range: Range, scope:
   return ir.add({ kind: 'variable', name, range, id: ir.exprs.length });
 }
 
-/** `__MODULE__.Store`; a call `Store.get` is in `calls.ts`. */
+/** Lowers a dotted module name such as `__MODULE__.Store`. Calls such as `Store.get` are handled in `calls.ts`. */
 export function dot(ir: IrBuilder, node: SyntaxNode, range: Range, scope: Scope): Expr {
   const [left, right] = node.kids;
   if (left && right?.kind === 'alias') {

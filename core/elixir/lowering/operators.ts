@@ -1,4 +1,4 @@
-/** Operators: `=`, `<-`, `@` and those that compute. */
+/** Lowers unary and binary operators, including `=`, `<-` and `@`. */
 import type { Range } from '../../text/positions';
 import type { Expr } from '../ir';
 import type { SyntaxNode } from '../node';
@@ -9,7 +9,7 @@ import type { IrBuilder } from './ir-builder';
 import { moduleName } from './names';
 import { pattern, splitGuard } from './patterns';
 
-/** Attributes that only say something about the code. */
+/** Docs, types and annotations, which are left out of the IR. */
 const silentAttributes: ReadonlySet<string> = new Set([
   'spec',
   'type',

@@ -1,4 +1,4 @@
-/** What is matched: the variables that it binds, and its guard. */
+/** Lowers patterns, and records the variables that they bind. */
 import type { Expr } from '../ir';
 import type { NodeKind, SyntaxNode } from '../node';
 import type { Scope } from '../scope';
@@ -6,7 +6,7 @@ import type { IrBuilder } from './ir-builder';
 
 const leaves: ReadonlySet<NodeKind> = new Set(['atom', 'alias', 'integer', 'float', 'boolean', 'nil', 'keyword', 'char']);
 
-/** A pattern: its identifiers are bindings. */
+/** Adds the pattern's identifiers to the scope as variables, then lowers it. */
 export function pattern(ir: IrBuilder, node: SyntaxNode, scope: Scope): Expr {
   bind(ir, node, scope);
   return ir.value(node, scope);
@@ -26,7 +26,7 @@ function bind(ir: IrBuilder, node: SyntaxNode, scope: Scope): void {
   }
 }
 
-/** What stands before a `when`, and the guard after it. */
+/** Splits `head when guard` into its two sides. The guard is undefined if there is no `when`. */
 export function splitGuard(ir: IrBuilder, node: SyntaxNode): [SyntaxNode, SyntaxNode | undefined] {
   const [left, right] = node.kids;
   return node.kind === 'binary_operator' && left && right && ir.operatorBetween(left, right) === 'when' ? [left, right] : [node, undefined];

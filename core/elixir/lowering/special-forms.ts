@@ -1,4 +1,4 @@
-/** Which calls are not calls: definitions, directives and branches. */
+/** Dispatches the forms that parse as calls but need their own lowering: definitions, directives and control flow. */
 import type { Expr } from '../ir';
 import type { Scope } from '../scope';
 import { clauses, notSpecial, sections, type WrittenCall } from './blocks';

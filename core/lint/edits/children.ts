@@ -15,7 +15,7 @@ interface ChildList extends Place {
   readonly first: Range | undefined;
 }
 
-/** The literal list that the children of `start/2` begin with. */
+/** Finds the literal list of children in each application's `start/2`. For `[…] ++ more`, that is the first list. */
 function childListsIn(file: FileFacts): readonly ChildList[] {
   return file.modules.flatMap((module) => {
     const [start] = module.behaviours.includes('Application') ? (findFunction(module, 'start', 2)?.clauses ?? []) : [];
@@ -35,7 +35,7 @@ function leadingList(file: FileFacts, e: Expr, steps: number): List | undefined 
   return first && leadingList(file, first, steps - 1);
 }
 
-/** Adds children at the start of an application's list. `children` gets the application's namespace: `Shop` of `Shop.Application`. */
+/** Prepends children to an application's supervisor. `children` receives the namespace, such as `Shop` for `Shop.Application`. */
 export function addChildren(
   project: ProjectFacts,
   app: string | undefined,

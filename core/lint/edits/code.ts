@@ -8,7 +8,7 @@ import { withLiteralBreaks } from './markers';
 
 export const indented = (text: string, indentation: string): string => text.replace(/\n(?=[^\r\n])/g, `\n${indentation}`);
 
-/** A template of Elixir: dedented, and each value that spans lines is indented like the line that it stands in. */
+/** A template tag for Elixir code. Dedents the template, and indents each multi-line value to match the line that it is inserted into. */
 export function elixir(parts: TemplateStringsArray, ...values: readonly string[]): string {
   const [first = '', ...rest] = dedent(parts.join('\0')).split('\0');
   let indentation = /^ */.exec(first.slice(first.lastIndexOf('\n') + 1))?.[0] ?? '';
@@ -19,7 +19,7 @@ export function elixir(parts: TemplateStringsArray, ...values: readonly string[]
   }, first);
 }
 
-/** Strings that span lines and are no heredocs: their indentation is part of their value. */
+/** Returns the ranges of multi-line strings other than heredocs. Reindenting them would change their value. */
 const multilineLiteralsIn = onceFor((file: FileFacts): readonly Range[] =>
   collect(file.exprs, ({ kind, range }) => {
     const literal = kind === 'string' || kind === 'charlist' || kind === 'sigil' ? textOf(file, range) : '';
@@ -27,7 +27,7 @@ const multilineLiteralsIn = onceFor((file: FileFacts): readonly Range[] =>
   }),
 );
 
-/** The user's code in a range, after `edits` within it, as if its first line began at column 0. */
+/** Returns the source in a range with `edits` applied, dedented so that its first line is at column 0. */
 export function codeOf(file: FileFacts, { start, end }: Range, edits: readonly TextEdit[] = []): string {
   const all = [...edits];
   if (file.text.slice(start, end).includes('\n')) {
@@ -41,22 +41,23 @@ export function codeOf(file: FileFacts, { start, end }: Range, edits: readonly T
   return applyEdits(file.text.slice(start, end), moved).replace(new RegExp(`\\r?\\n[ \\t]{0,${length}}`, 'g'), '\n');
 }
 
-/** A block's own range includes the whitespace around its statements. */
+/** Returns the range of a body's statements. A block's own range would include the surrounding whitespace. */
 export const codeRangeOf = (body: Expr): Range => spanOf(body.kind === 'block' && body.body[0] ? body.body : [body]);
 
-/** The code of an argument, for any position in a call or list: a bare keyword list gets its brackets. */
+/** Returns an argument's source in a form that is valid at any position: a bare keyword list gets brackets. */
 export const argumentCodeOf = (file: FileFacts, e: Expr): string =>
   e.kind === 'list' && e.bare ? `[${codeOf(file, e.range)}]` : codeOf(file, e.range);
 
-/** Replaces a range with code that may span lines: an expression, or in place of statements any number of statements and comments. */
+/** Replaces a range with `code`, indented to fit. If the range covers statements, `code` may have several statements and comments. */
 export function replaceCode(file: FileFacts, range: Range, code: string): TextEdit {
-  // Behind `do:` a second statement would leave the function, and a `do` block would belong to the `def`.
+  // After `do:`, multi-line code needs parentheses: a second statement would fall outside the function, and a `do` block would bind to the
+  // `def`.
   const isKeywordValue = /\b(?:do|else):\s*$/.test(file.text.slice(Math.max(0, range.start - 120), range.start));
   const grouped = isKeywordValue && code.includes('\n') ? `(\n  ${indented(code, '  ')}\n)` : code;
   return replace(range, indented(grouped, indentationAt(file.text, range.start)));
 }
 
-/** The end of the line on which a range ends: behind a trailing comment. */
+/** Returns the end of the code in a range, extended over a trailing comment on the same line. */
 export function endOfLastLine({ text }: FileFacts, { end }: Range): number {
   const last = text.slice(0, end).trimEnd().length;
   return last + (/^[ \t]*#[^\r\n]*/.exec(text.slice(last, last + 400))?.[0].length ?? 0);
@@ -66,7 +67,7 @@ export function insertAfter(file: FileFacts, range: Range, code: string): TextEd
   return insertAt(endOfLastLine(file, range), indented(`\n${code}`, indentationAt(file.text, range.start)));
 }
 
-/** Inserts lines before the code at `offset`, which begins its line. */
+/** Inserts lines above the code at `offset`, which must be the first on its line. */
 export const insertAbove = ({ text }: FileFacts, offset: number, code: string): TextEdit =>
   insertAt(offset, `${indented(code, indentationAt(text, offset))}\n${indentationAt(text, offset)}`);
 
@@ -79,7 +80,7 @@ export function withCommentsAbove({ text, comments }: FileFacts, { start, end }:
   return { start, end };
 }
 
-/** Whether replacing the range would lose a comment: one that stands in it, outside of the parts that are `kept`. */
+/** Whether the range contains a comment outside the `kept` parts, which replacing it would lose. */
 export const losesComment = (file: FileFacts, range: Range, kept: readonly Range[] = []): boolean =>
   file.comments.some((comment) => contains(range, comment.range) && !kept.some((part) => contains(part, comment.range)));
 
@@ -97,7 +98,7 @@ export function spliceArguments(
   const [before, after] = [call.args.slice(first, index), call.args.slice(index + count)];
   const lost = file.comments.filter((comment) => contains(range, comment.range) && !(moved && contains(moved, comment.range)));
   const codesOf = (args: readonly Expr[]) => args.map((arg) => argumentCodeOf(file, arg));
-  // The formatter moves a list that closed the call to a line of its own, where it usually fits.
+  // Collapse a multi-line list onto one line. Once it is not the last argument, the formatter gives it its own line, where it usually fits.
   const joined = (code: string) =>
     lost.length === 0 && /^\[\n(?: {2}\S.*,\n)* {2}\S.*\n\]$/.test(code) ? code.replace(/,\n */g, ', ').replace(/\n */g, '') : code;
   const last = after.at(-1);
@@ -124,39 +125,39 @@ export const suggestToLab = suggestAs('lab');
 
 export const doBlock = (head: string, body: string): string => `${head} do\n  ${indented(body, '  ')}\nend`;
 
-/** A clause of `case` or `catch`, with a body of several lines below its head. */
+/** Builds a `head -> body` clause. A multi-line body starts on the next line. */
 export const clauseOf = (head: string, body: string): string =>
   body.includes('\n') ? `${head} ->\n  ${indented(body, '  ')}` : `${head} -> ${body}`;
 
-/** `pattern = code`, with code that spans lines below the pattern. */
+/** Builds `pattern = code`. Multi-line code starts on the next line. */
 export const assigned = (pattern: string, code: string): string =>
   code.includes('\n') ? `${pattern} =\n  ${indented(code, '  ')}` : `${pattern} = ${code}`;
 
-/** The module as the call names it, with its dot. */
+/** Returns the call's module as written, with the dot: `Repo.` for `Repo.get(…)`. */
 export const prefixOf = (file: FileFacts, call: Call): string => textOf(file, call.callee).slice(0, -call.name.length);
 
-/** The same without the dot. */
+/** Returns the call's module as written, without the dot. */
 export const writtenModuleOf = (file: FileFacts, call: Call): string => prefixOf(file, call).slice(0, -1);
 
-/** Calls another function of the same module. */
+/** Replaces the function name of a call, and keeps its module. */
 export const renameCall = ({ callee: { end }, name }: Call, to: string): TextEdit => replace({ start: end - name.length, end }, to);
 
-/** Removes a statement up to what follows it, so that the removals of neighbours do not overlap. */
+/** Removes a statement and the whitespace after it, so that removals of adjacent statements do not overlap. */
 export const removeWithSpaceAfter = ({ text }: FileFacts, { start, end }: Range): TextEdit =>
   replace({ start, end: end + text.slice(end).search(/[^\s;]|$/) }, '');
 
-/** An edit of the file at `path`, for a finding in `file`. */
+/** Sets the edit's `path`, unless that is the path of `file`, the file of the finding. */
 export const placedIn = (file: FileFacts, path: string, edit: SuggestedEdit): SuggestedEdit =>
   path === file.path ? edit : { ...edit, path };
 
-/** From the first of the statements to the last. */
+/** Returns the range from the start of the first expression to the end of the last. */
 export const spanOf = (all: readonly Expr[]): Range => ({ start: all[0]?.range.start ?? 0, end: all.at(-1)?.range.end ?? 0 });
 
-/** The comments in a range, each as a line. */
+/** Returns the text of the comments in a range, one per line. */
 export const commentLinesIn = (file: FileFacts, range: Range): string =>
   file.comments.flatMap((comment) => (contains(range, comment.range) ? `${comment.text}\n` : [])).join('');
 
-/** A tuple of the items, or the only one. */
+/** Builds `{a, b}` from several items. A single item is returned as is. */
 export const tupleCode = (items: readonly string[]): string => (items.length === 1 ? items.join() : `{${items.join(', ')}}`);
 
 export const fnOf = (parameter: string, body: string): string => `fn ${clauseOf(parameter, body)}${body.includes('\n') ? '\n' : ' '}end`;

@@ -1,4 +1,7 @@
-/** Keeps side effects out of code that moves into a transaction or into another process: that code tells which branch it took, and the caller does the rest. */
+/**
+ * Keeps side effects out of code that moves into a transaction or another process. The moved code returns a marker for the branch that it
+ * took, and the caller then runs that branch's side effects.
+ */
 
 import { bindingsUsedIn } from '../../analysis/values/bindings';
 import { branchesOf, precedes, resultsOf } from '../../analysis/values/data-flow';
@@ -7,7 +10,7 @@ import { atomOrTagOf, type Call, descendants, type Expr, statementsOf } from '..
 import { contains, type Range, type TextEdit } from '../../text/positions';
 import { assigned, clauseOf, codeOf, doBlock, spanOf } from './code';
 
-/** The statements at the end of a branch, and the term that stands in their place. */
+/** The deferred statements at the end of a branch, and the Elixir term that is returned in their place, such as `{:ok, user}`. */
 export interface Tail {
   readonly statements: readonly Expr[];
   readonly range: Range;
@@ -16,17 +19,20 @@ export interface Tail {
 
 export interface Deferral {
   readonly tails: readonly Tail[];
-  /** They replace each tail by its marker. */
+  /** Edits that replace each tail with its marker. */
   readonly edits: readonly TextEdit[];
-  /** Runs the tails after the code that returns their markers. `name` is free for a variable. */
+  /** Returns code that matches `result` against the markers and runs the matching tail. `name` is an unused variable name. */
   after(result: string, name: string): string;
 }
 
-/** A call that neither holds one of the operations nor is a part of one. */
+/** Whether `e` is a call that neither contains nor is inside any of the operations. */
 export const isCallBeside = (e: Expr, operations: readonly Expr[]): e is Call =>
   e.kind === 'call' && !operations.some(({ range }) => contains(e.range, range) || contains(range, e.range));
 
-/** `operations` must stay inside. Undefined where an effect comes before one of them. `isOkKnownFree`: no other branch returns `:ok`. */
+/**
+ * Moves trailing side effects out of `statements`. Returns undefined if an effect precedes one of the `operations`, which must stay. Pass
+ * `isOkKnownFree` if no other branch returns `:ok`, so that it can be used as a marker.
+ */
 export function deferEffects(
   file: FileFacts,
   statements: readonly Expr[],

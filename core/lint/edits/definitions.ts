@@ -21,7 +21,7 @@ export function addFunction(file: FileFacts, near: Expr, code: string): TextEdit
   const own = functionClauseOf(file, near);
   if (!own) return undefined;
   const column = indentationAt(file.text, own.clause.range.start);
-  // A function inside `if Mix.env() == :test do` is not always compiled.
+  // Consider only functions with the same indentation: one inside `if Mix.env() == :test do` is not always compiled.
   const siblings = own.def.module.functions
     .flatMap(({ clauses }) => clauses.map(({ clause }) => clause.range))
     .filter(({ start }) => indentationAt(file.text, start) === column);
@@ -35,7 +35,10 @@ export function addFunctionClause(file: FileFacts, def: FunctionDef, code: strin
   return last && insertAfter(file, last.clause.range, last.oneLine && !code.includes('\n') ? code : `\n${code}`);
 }
 
-/** Whether the function can get a parameter at its end with no edit but that of this head: it has no other clause, caller in the file or `@spec`. */
+/**
+ * Whether a parameter can be appended by editing only this head. The function must not be a callback, or have other clauses, defaults,
+ * callers in the file or a `@spec`.
+ */
 export function canGetParameter(file: FileFacts, { def, defaults }: FunctionClause): boolean {
   const isPlain = !def.callback && def.clauses.length === 1 && defaults.size === 0;
   return isPlain && localCallsOf(file, def).length === 0 && !file.text.includes(`@spec ${def.name}(`);
@@ -51,10 +54,10 @@ export function addDirective(file: FileFacts, module: ModuleDef | undefined, dir
   const firstFunction = Math.min(module.range.end, ...module.functions.map(({ nameRange }) => nameRange.start));
   const head = file.text.slice(module.range.start, firstFunction).replace(/"""[\s\S]*?"""/g, (text) => text.replace(/[^\n]/g, '"'));
   if (head.split('\n').some((line) => line.replace(/#.*/, '').trim() === directive)) return [];
-  // Functions without a `defmodule`, as in documentation.
+  // A snippet, as in documentation, may have functions without a `defmodule`.
   if (!/^def(?:module|impl)\b/.test(head)) return [insertAbove(file, module.range.start, `${directive}\n`)];
   const indentation = `${indentationAt(file.text, module.range.start)}  `;
-  // Directives and the documentation, each with the lines that continue it.
+  // Matches a directive or `@moduledoc`, including its continuation lines.
   const opening = new RegExp(
     String.raw`^${indentation}(use|import|require|alias|@moduledoc) .*(?:\r?\n(?:${indentation}[ }\])].*|"+))*`,
     'gm',
@@ -82,7 +85,7 @@ export function addCallbackClause(
   const previous = def && (taker ? def.clauses[def.clauses.indexOf(taker) - 1] : def.clauses.at(-1));
   if (previous) return [insertAfter(file, previous.clause.range, previous.oneLine && !code.includes('\n') ? code : `\n${code}`)];
   if (taker) {
-    // `@impl` stays above the first clause, and a comment with the clause that it describes.
+    // Insert below `@impl`, which must stay first, but above the comments that describe the existing clause.
     const at = withCommentsAbove(file, taker.clause.range, /^\s*$/).start;
     return [insertAbove(file, at, taker.oneLine && !code.includes('\n') ? code : `${code}\n`)];
   }

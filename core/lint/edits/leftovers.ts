@@ -9,8 +9,8 @@ import { insertAt, replace } from './basic';
 import { removeWithSpaceAfter } from './code';
 
 /**
- * Edits that remove the assignments and private functions which only `replaced` used, and prefix such pattern variables with `_`. `kept` is the
- * code that the replacement repeats. Only for values whose computation has no effect that matters.
+ * Returns edits that remove the assignments and private functions used only by `replaced`, and prefix newly unused pattern variables with
+ * `_`. `kept` is code that the replacement still contains. Use this only if the removed code has no side effects that matter.
  */
 export function withoutLeftovers(file: FileFacts, replaced: readonly Expr[], kept: readonly Expr[] = []): readonly TextEdit[] {
   const gone = new Set(replaced);
@@ -40,7 +40,7 @@ export function withoutLeftovers(file: FileFacts, replaced: readonly Expr[], kep
   );
 }
 
-/** A function with the `@spec`, comments and blank lines above it. */
+/** Extends a function's range over the `@spec`, comments and blank lines above it. */
 export function withPreamble({ text }: FileFacts, range: Range): Range {
   let start = text.slice(0, range.start).trimEnd().length;
   for (let line = text.lastIndexOf('\n', start - 1); line >= 0 && /^\s*(?:#|@spec )/.test(text.slice(line, start)); ) {
@@ -57,7 +57,7 @@ export function leavesUnusedVariable(file: FileFacts, e: Expr): boolean {
   );
 }
 
-/** Removes the private functions that only these calls use, and that the `edits` do not name again. */
+/** Returns edits that remove the private functions which only `calls` use, unless the new code in `edits` calls them. */
 export function withoutHelpers(file: FileFacts, calls: readonly Call[], edits: readonly TextEdit[]): readonly TextEdit[] {
   const [gone, unused] = [new Set(calls), new Set<FunctionDef>()];
   for (const call of gone) {

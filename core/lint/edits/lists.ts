@@ -11,7 +11,7 @@ import { appendItem, insertAt, replace } from './basic';
 const lineStartAt = (text: string, offset: number): number => (offset === 0 ? 0 : text.lastIndexOf('\n', offset - 1) + 1);
 const startsLine = (text: string, offset: number): boolean => text.slice(lineStartAt(text, offset), offset).trim() === '';
 
-/** The lines of a range that has them for itself, with the last line break. */
+/** Extends a range to whole lines, including the last line break. Returns undefined if those lines contain other text. */
 export function wholeLines(text: string, { start, end }: Range): Range | undefined {
   const next = text.indexOf('\n', end);
   return next >= 0 && startsLine(text, start) && text.slice(end, next).trim() === ''
@@ -19,7 +19,7 @@ export function wholeLines(text: string, { start, end }: Range): Range | undefin
     : undefined;
 }
 
-/** Adds an item behind another: on its own line if that one has its own. A trailing comment stays with its item. */
+/** Adds a list item after an existing one, on a new line if that item is on its own line. A trailing comment stays with its item. */
 export function addItemAfter(text: string, { start, end }: Range, code: string): TextEdit {
   const [rest = '', comma = '', comment = ''] = /^(,?)([ \t]*#[^\r\n]*)?(?=\r?\n|$)/.exec(text.slice(end, end + 400)) ?? [];
   if (!startsLine(text, start) || /^, *[^\s#]/.test(text.slice(end, end + 40))) return insertAt(end, `, ${code}`);
@@ -38,7 +38,7 @@ export function addItems(
   return addItemAfter(text, last, items.join(startsLine(text, last.start) ? ',\n' : ', '));
 }
 
-/** Removes an item with its comma. The only setting of a `config` call takes the call with it. */
+/** Removes an item and its comma. If it is the only setting of a `config` call, removes the whole call. */
 export function removeItem(text: string, { start, end }: Range): TextEdit | undefined {
   const following = /^\s*,\s*/.exec(text.slice(end, end + 400));
   if (following) return replace({ start, end: end + following[0].length }, '');
@@ -56,7 +56,10 @@ export function removeItem(text: string, { start, end }: Range): TextEdit | unde
   return code.endsWith(',') ? replace({ start: from + code.length - 1, end }, before.slice(code.length).trimEnd()) : undefined;
 }
 
-/** Removes the lines of a range that stands alone on them, without leaving two blank lines or one at the edge of a block. */
+/**
+ * Removes the lines of a range, or returns undefined if they contain other text. Leaves no double blank line, and no blank line at the
+ * start or end of a block.
+ */
 export function removeLines(text: string, { start, end }: Range): TextEdit | undefined {
   const rest = /^[ \t]*(?:\r?\n|$)/.exec(text.slice(end, end + 400));
   if (!rest || !startsLine(text, start)) return undefined;
@@ -80,7 +83,7 @@ export function editIn(project: ProjectFacts, path: string, build: (text: string
 export const relativeTo = (ownPath: string, edits: readonly (SuggestedEdit | undefined)[]): readonly (SuggestedEdit | undefined)[] =>
   edits.map((edit) => (edit?.path === ownPath ? replace(edit.range, edit.newText) : edit));
 
-/** Adds `key: value` behind a setting that is written as such a pair. */
+/** Adds `key: value` after an existing setting, if that is also written as a keyword pair. */
 export function addSettingAfter(project: ProjectFacts, { path, range }: ConfigEntry, pair: string): SuggestedEdit | undefined {
   return editIn(project, path, (text) =>
     /^\w+[?!]?:\s/.test(text.slice(range.start, range.end)) ? addItemAfter(text, range, pair) : undefined,
@@ -98,7 +101,7 @@ export function addConfigAfter(project: ProjectFacts, { path, range }: Place, ca
   });
 }
 
-/** Adds an option to a keyword list, where that is written: also behind a variable or an attribute. */
+/** Appends an option to a keyword list. If `options` is a variable or attribute, edits the list at its definition. */
 export function addOption(file: FileFacts, options: Expr | undefined, option: string): TextEdit | undefined {
   const list = options && definitionOf(file, options);
   return list?.kind === 'list' ? appendItem(file, list, option) : undefined;

@@ -1,4 +1,4 @@
-/** Edits of `vm.args`, shell scripts, Dockerfiles and deployment files, which are not laid out afterwards. */
+/** Edits of `vm.args`, shell scripts, Dockerfiles and deployment files. Unlike edits of Elixir, these are not formatted afterwards. */
 
 import type { Range, TextEdit } from '../../text/positions';
 import { replace } from './basic';

@@ -2,21 +2,21 @@
 
 import type { Range, TextEdit } from '../../text/positions';
 
-/** Unicode reserves these noncharacters for internal use. They stand in a rule's edits only, never in an offer. */
+/** Unicode reserves these noncharacters for internal use. They occur only in a rule's raw edits, never in a `PreparedSuggestion`. */
 export const stopStart = '\uFDD0';
 export const stopEnd = '\uFDD1';
 const literalBreak = '\uFDD2';
 export const markers = /[\uFDD0-\uFDD2]/;
 
-/** Protects the line breaks of a string literal: what follows them is never indented. */
+/** Replaces the line breaks of a string literal with markers, so that reindenting the code cannot change the string. */
 export const withLiteralBreaks = (literal: string): string => literal.replace(/\r?\n/g, literalBreak);
 
 export const hasTabStop = (edits: readonly TextEdit[]): boolean => edits.some(({ newText }) => newText.includes(stopStart));
 
-/** Makes the code of an edit parsable, and keeps its offsets. */
+/** Replaces markers with spaces, so that the code can be parsed with unchanged offsets. */
 export const withBlankMarkers = (code: string): string => code.replace(new RegExp(markers, 'g'), ' ');
 
-/** Widens a range of such code by the markers of the tab stops that begin or end with it. */
+/** Extends a range to include the tab stop markers directly at its start and end. */
 export function withTabStopsAround(code: string, { start, end }: Range): Range {
   const opens = code[start - 1] === stopStart && code.indexOf(stopEnd, start) <= end;
   const closes = code[end] === stopEnd && code.lastIndexOf(stopStart, end) >= start - 1;

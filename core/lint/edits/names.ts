@@ -13,7 +13,7 @@ const variableNamesIn = onceFor(
   (scope: Part | FileFacts, file: FileFacts) => new Set(exprsIn(file, scope).flatMap((e) => (e.kind === 'variable' ? [e.name] : []))),
 );
 
-/** A name that no function of the module around `near` has or calls, and no variable of its function: `quorum?`, else `quorum2?`. */
+/** Returns `wanted`, numbered if a function or variable around `near` already has that name: `quorum?`, then `quorum2?`. */
 export function freshName(file: FileFacts, near: Expr, wanted: string): string {
   const [module, clause] = [moduleOf(file, near), functionClauseOf(file, near)];
   const taken = [functionNamesIn(module ?? file, file), variableNamesIn(clause ?? file, file)];
@@ -22,7 +22,10 @@ export function freshName(file: FileFacts, near: Expr, wanted: string): string {
   return name;
 }
 
-/** The variable that holds all that a pattern matches. If there is none, `edits` add one: `_state` becomes `state`, `%{}` becomes `%{} = state`. */
+/**
+ * Returns a variable bound to the pattern's whole value. If there is none, `edits` add one: `_state` becomes `state`, and `%{}` becomes
+ * `%{} = state`.
+ */
 export function variableOfPattern(file: FileFacts, pattern: Expr, wanted: string): { name: string; edits: readonly TextEdit[] } {
   const own = nameInPattern(pattern);
   if (own) return { name: own, edits: [] };

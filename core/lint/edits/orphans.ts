@@ -1,4 +1,7 @@
-/** Completes the edits of any rule that replace the last use of a name. It reads the text, as a rule may have seen a constant in the name's place. */
+/**
+ * Removes attributes and aliases whose last use an edit replaces. Works on the text, because the IR that the rule saw may have had the
+ * constant inlined.
+ */
 
 import { bindingAt, usesOf } from '../../analysis/values/bindings';
 import { type FileFacts, type ModuleDef, textOf } from '../../elixir/facts';
@@ -8,12 +11,15 @@ import { replace } from './basic';
 
 const countOf = (name: string, text: string): number => text.split(new RegExp(`(?<![\\w.])${name}(?![\\w?!])`)).length - 1;
 
-/** The edits, and the removal of each attribute and alias that they leave unused. Undefined if they would ignore an optional argument. */
+/**
+ * Returns the edits, plus removals of the attributes and aliases that they leave unused. Returns undefined if they leave an optional
+ * parameter unused.
+ */
 export function withoutOrphans(file: FileFacts, edits: readonly SuggestedEdit[]): readonly SuggestedEdit[] | undefined {
   const own = edits.filter(({ path = file.path }) => path === file.path);
   if (ignoresArgument(file, own)) return undefined;
   const removals: TextEdit[] = [];
-  // The value of an attribute may name others.
+  // Scan the removals too: a removed attribute's value may have been the last use of another name.
   for (let at = 0; at < own.length + removals.length; at++) {
     const { range } = [...own, ...removals][at] as TextEdit;
     const module = file.modules.filter((each) => contains(each.range, range)).at(-1);
@@ -28,7 +34,9 @@ export function withoutOrphans(file: FileFacts, edits: readonly SuggestedEdit[])
   return [...edits, ...removals];
 }
 
-/** The lines that define `@name` or the alias `Name`, with the blank line below them if they stand alone. */
+/**
+ * Returns the lines that define `@name` or the alias `Name`, with their comments. If they start a paragraph, includes blank lines below.
+ */
 function definitionOf({ text }: FileFacts, module: ModuleDef, name: string): Range | undefined {
   const write = module.body.find((e) => e.kind === 'attribute-write' && `@${e.name}` === name);
   const alias = new RegExp(`^ *alias [\\w.]+(?:\\.|, as: )${name}(?=\\r?\\n)`, 'm').exec(text);
@@ -39,7 +47,7 @@ function definitionOf({ text }: FileFacts, module: ModuleDef, name: string): Ran
   return { start: above.length, end: range.end + (below?.[0].length ?? 0) };
 }
 
-/** The default may be the defect, but other callers choose their own value. */
+/** Whether the edits replace every use of an optional parameter. Even if its default is the defect, callers may pass their own value. */
 function ignoresArgument(file: FileFacts, edits: readonly TextEdit[]): boolean {
   const isReplaced = ({ range }: { readonly range: Range }): boolean => edits.some((edit) => contains(edit.range, range));
   return [...file.owners.values()].some(({ clause, defaults }) =>

@@ -1,4 +1,4 @@
-/** Lets a function start over after it has lost a race. */
+/** Helpers for edits that make a function retry after it has lost a race. */
 
 import { isPureCall } from '../../analysis/stores/backing';
 import { type Code, onceInCode } from '../../analysis/summaries/project-code';
@@ -8,7 +8,7 @@ import { callsIn, exprsIn, type FileFacts, type FunctionClause, groupBy, onceFor
 import type { Call } from '../../elixir/ir';
 import { codeOf } from './code';
 
-/** The calls that a retry would repeat with an effect. */
+/** Returns the clause's calls that may have side effects, which a retry would repeat. */
 export const effectsIn = (clause: FunctionClause, code: Code, file: FileFacts): readonly Call[] =>
   knownEffects(code, clause, () => callsIn(file, clause).filter((call) => !isPureCall(code, call)));
 
@@ -21,7 +21,7 @@ const bindingsIn = onceFor((clause: FunctionClause, file: FileFacts) =>
 export const isBoundTwice = (file: FileFacts, clause: FunctionClause, name: string): boolean =>
   (bindingsIn(clause, file).get(name)?.length ?? 0) > 1;
 
-/** The call of the function with its own arguments. */
+/** Returns code that calls the function again with the same arguments, or undefined if one of them is unnamed or rebound. */
 export function retryOf(file: FileFacts, own: FunctionClause): string | undefined {
   const args = own.clause.patterns.map((pattern) => {
     if (/^(?:atom|integer|string)$/.test(pattern.kind)) return codeOf(file, pattern.range);

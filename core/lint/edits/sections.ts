@@ -1,4 +1,4 @@
-/** The statements from a read to the write that depends on it, and how they move into a function. */
+/** Finds a critical section (the statements from a read to the write that depends on it), and wraps it in a closure. */
 
 import { isInTask } from '../../analysis/processes/entry-points';
 import { bindingsUsedIn, bindingsUsedOutside } from '../../analysis/values/bindings';
@@ -12,14 +12,14 @@ import { freshName } from './names';
 export interface Section {
   readonly statements: readonly Expr[];
   readonly range: Range;
-  /** Variables that it binds and later code uses. */
+  /** The variables that the section binds and later code uses. */
   readonly exports: readonly string[];
 }
 
-/** More lines than these do other things too, which should not wait under a lock. */
+/** A longer section probably includes unrelated work, which should not run under a lock. */
 const maxLines = 40;
 
-/** From the first to the last of the calls. Undefined where they run in different processes, or are far apart. */
+/** Returns the statements from the first to the last of the calls. Undefined if they run in different processes, or span too many lines. */
 export function sectionOf(file: FileFacts, calls: readonly Expr[], mostLines = maxLines): Section | undefined {
   const [first] = calls;
   if (!first || new Set(calls.flatMap((e) => (e.kind === 'call' ? isInTask(file, e) : []))).size > 1) return undefined;
@@ -39,7 +39,7 @@ function sectionWith(file: FileFacts, statements: readonly Expr[]): Section {
 
 export const exprsOf = ({ statements }: Section): readonly Expr[] => statements.flatMap((e) => [...descendants(e)]);
 
-/** With the block's result, where that only returns the section's variables: `{:ok, balance}`. */
+/** Extends the section over the block's final statement, if that makes no calls and the section exports variables: `{:ok, balance}`. */
 export function withResult(file: FileFacts, section: Section): Section {
   const [result, ...more] = statementsAfter(file, section.statements.at(-1) as Expr);
   const isPlain = result && more.length === 0 && !hasPart(result, 'call', 'apply');
@@ -56,7 +56,7 @@ export const isKnownBefore = (file: FileFacts, e: Expr, { range, statements }: S
       (at.range.end <= range.start && functionClauseOf(file, at) === functionClauseOf(file, statements[0] as Expr)),
   );
 
-/** Puts the section into the function that `around` writes, and hands out the variables that later code needs. */
+/** Wraps the section in the code that `around` generates, and rebinds the variables that later code needs. */
 export function wrap(file: FileFacts, given: Section, around: (body: string) => string, lastStep?: string): TextEdit {
   const section = withResult(file, given);
   const { statements, range } = section;

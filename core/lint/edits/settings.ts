@@ -16,7 +16,7 @@ export function appAtomOf(file: FileFacts, project: ProjectFacts | undefined): s
   return app ? `:${app.name}` : tabStop(':my_app');
 }
 
-/** A value that a template leaves to the user, and the sentence for its caveat. */
+/** A value that the user must fill in: its placeholder `code`, and the `request` to add to the suggestion's caveat. */
 export interface OpenValue {
   readonly code: string;
   readonly request: string;
@@ -31,13 +31,13 @@ export function openValue(file: FileFacts, project: ProjectFacts | undefined, ke
   };
 }
 
-/** Whether an edit may ask for the number of nodes as a new setting: the users of a package would lack it, and an autoscaler changes it. */
+/** Whether an edit may introduce a setting for the number of nodes. Not in a package, whose users would lack it, nor with an autoscaler. */
 export function mayFixClusterSize(project: ProjectFacts | undefined): boolean {
   const limits = project?.replicas.filter(({ kind }) => kind === 'HorizontalPodAutoscaler') ?? [];
   return !project?.package && new Set(limits.map(({ count }) => count)).size < 2;
 }
 
-/** The same for the names of nodes. Nodes that are discovered have no fixed names, except in a StatefulSet. */
+/** Whether an edit may introduce a setting that lists the nodes. Discovered nodes have no stable names, except in a StatefulSet. */
 function mayFixMembers(project: ProjectFacts | undefined): boolean {
   if (!project || !mayFixClusterSize(project)) return !project;
   const isDiscovered = formationOf(project).deployments.some(({ discovery }) =>
@@ -46,7 +46,10 @@ function mayFixMembers(project: ProjectFacts | undefined): boolean {
   return !isDiscovered || project.replicas.some(({ kind }) => kind === 'StatefulSet');
 }
 
-/** Code that reads the nodes of the cluster from the configuration: the project's own setting, or `key`, where the user can be asked to set it. */
+/**
+ * Returns code that reads the cluster's nodes from an existing setting, or else from a new one named `key`. Returns undefined if a fixed
+ * list does not suit the project.
+ */
 export function configuredNodes(file: FileFacts, project: ProjectFacts | undefined, key: string): string | undefined {
   const app = appAtomOf(file, project);
   const keys = project?.config.filter((entry) => `:${entry.app}` === app && entry.keys.length === 1).flatMap((entry) => entry.keys) ?? [];
@@ -64,7 +67,7 @@ function productionEndIn({ script, text }: FileFacts) {
   return [{ isInBranch, at: text.slice(0, isInBranch ? branch.range.end - 'end'.length : undefined).trimEnd().length }];
 }
 
-/** Adds a `config` call to what production reads at boot; undefined where the project has no such file. */
+/** Adds a production `config` call to `config/runtime.exs` or `config/releases.exs`. Returns undefined if neither exists. */
 export function addRuntimeSetting({ code }: ProjectFacts, setting: string): SuggestedEdit | undefined {
   return firstFound([runtimeConfig, 'config/releases.exs'], (path) => {
     const [end] = code.gatherIn(path, productionEndIn);
@@ -86,7 +89,10 @@ export interface NewSetting {
   readonly local: string;
 }
 
-/** Adds the setting to suggestions that read it. Without a `config/runtime.exs`, their caveat asks for it. */
+/**
+ * Extends the suggestions that read the setting with an edit that defines it. Without a `config/runtime.exs`, their caveat asks the user
+ * to.
+ */
 export function withSetting(
   file: FileFacts,
   project: ProjectFacts | undefined,

@@ -30,7 +30,7 @@ export function addCaseClause(file: FileFacts, { clauses }: Case, code: string, 
   return before ? insertAfter(file, before.range, code) : next && insertAbove(file, next.range.start, code);
 }
 
-/** The range from a statement to the end of its block, and the code and comments that follow the statement there; empty if it is the last. */
+/** Returns the range from a statement to the end of its block, and the source after the statement (empty if it is the last). */
 export function restOfBlock(file: FileFacts, statement: Expr): { readonly range: Range; readonly code: string } {
   const last = statementsAfter(file, statement).at(-1);
   if (!last) return { range: statement.range, code: '' };
@@ -48,7 +48,7 @@ export function failureAt(file: FileFacts, statement: Expr, reason: string, mess
   return tabStop(returnsErrors ? `{:error, ${reason}}` : `raise "${message}"`);
 }
 
-/** `case subject do … end` for the place of a statement. A subject over several lines is bound to `name` first. */
+/** Builds a `case subject do … end` statement. A multi-line subject is bound to `name` first. */
 export const caseCode = (subject: string, name: string, clauses: readonly string[], isBound = subject.includes('\n')): string =>
   doBlock(isBound ? `${assigned(name, subject)}\n\ncase ${name}` : `case ${subject}`, clauses.join('\n'));
 

@@ -1,4 +1,4 @@
-/** What the checks of the gate are given, and what they return. */
+/** The input and result types of the gate's checks. */
 import type { FileFacts } from '../../elixir/facts';
 import type { ProjectFacts } from '../../project/project';
 
@@ -6,23 +6,23 @@ import type { ProjectFacts } from '../../project/project';
 export interface Change {
   readonly before: FileFacts;
   readonly after: FileFacts;
-  /** With the whole edit applied. Absent for a lone file. */
+  /** The project with the whole edit applied. Undefined for a file outside any project. */
   readonly project: ProjectFacts | undefined;
 }
 
 export interface Fault {
-  /** Continues "The edit …". It names no place, so that code which only moves has the same faults. */
+  /** Completes the sentence "The edit …". Has no location, so that faults compare equal when code only moves. */
   readonly reason: string;
-  /** A caveat that has this name in backticks leaves the fault to the user. */
+  /** The fault is accepted if the edit's caveat mentions this name in backticks. */
   readonly name?: string;
-  /** Only a template may leave this fault to the user. */
+  /** If true, a caveat excuses the fault only in an edit of class `template`. */
   readonly needsTemplate?: boolean;
 }
 
-/** An edit that is not offered: a bug of the code that built it. */
+/** An edit that the gate has rejected. This indicates a bug in the code that built it. */
 export interface Refusal {
   readonly title: string;
-  /** Continues "The edit …". */
+  /** Completes the sentence "The edit …". */
   readonly reason: string;
 }
 
@@ -37,5 +37,5 @@ export function added({ before, after }: Change, faultsOf: (file: FileFacts) => 
   });
 }
 
-/** Each fault once: a name that was missing before may be used more often. */
+/** Deduplicates faults by reason, so that one more use of an already undefined name is not a new fault. */
 export const distinct = (faults: readonly Fault[]): readonly Fault[] => [...new Map(faults.map((one) => [one.reason, one])).values()];

@@ -1,4 +1,6 @@
-/** Whether what leaves a public function or stands in a struct keeps its type. Types are known of literals and of times. */
+/**
+ * Checks that an edit keeps the types of public functions' results and of struct fields. Only literals and time values have known types.
+ */
 
 import { definitionOf, resultsOf, resultsOfFunction } from '../../analysis/values/data-flow';
 import { type Origin, originsOf } from '../../analysis/values/origins';
@@ -17,12 +19,12 @@ const literals: Partial<Record<Expr['kind'], string>> = {
   map: 'a map',
 };
 
-/** A type has changed if one is gone and another has come. One more beside the old ones, such as `{:error, reason}`, is what remedies add. */
+/** Reports a type that is replaced by another. An additional type is allowed, since edits often add `{:error, reason}`. */
 export function changedTypes({ before, after }: Change): readonly Fault[] {
   const [old, now] = [typesIn(before), typesIn(after)];
   return [...now].flatMap(([place, types]) => {
     const earlier = old.get(place) ?? [];
-    // A literal may have moved into a value of unknown type. A clock that was not read before is a change in any case.
+    // If any type is unknown, ignore literal types: the literal may have moved into that value. A change of time type always counts.
     const isCertain = ![...earlier, ...types].includes(unknown);
     const only = (these: readonly string[], others: readonly string[]) =>
       these.find((type) => type !== unknown && !others.includes(type) && (isCertain || !Object.values(literals).includes(type)));
@@ -31,7 +33,7 @@ export function changedTypes({ before, after }: Change): readonly Fault[] {
   });
 }
 
-/** The types that each result and field may have, and each part of one. */
+/** Maps each function result and struct field, and their nested elements, to their possible types. */
 function typesIn(file: FileFacts): ReadonlyMap<string, readonly string[]> {
   const types = new Map<string, string[]>();
   const returned = new Set<string>();
@@ -47,7 +49,7 @@ function typesIn(file: FileFacts): ReadonlyMap<string, readonly string[]> {
     }
   }
   for (const def of functionsIn(file).filter(({ kind }) => kind === 'def')) {
-    // The state that a callback returns stays in its process; its reply leaves.
+    // For a callback, check only the reply. The returned state is private to the process.
     const results = resultsOfFunction(def).flatMap((e) => (!def.callback ? e : tagOf(e) === 'reply' ? tupleItems(e).slice(1, 2) : []));
     for (const result of results) note(`the result of \`${def.name}/${def.arity}\``, result);
   }
@@ -56,7 +58,7 @@ function typesIn(file: FileFacts): ReadonlyMap<string, readonly string[]> {
     const own = e.base && moduleOf(file, e);
     const struct = e.struct?.kind === 'alias' ? e.struct.name : own && fieldsOf(e).every(([key]) => own.struct?.has(key)) && own.name;
     const module = findModule(file, struct || undefined);
-    // A module inside of another one, for the state of that one's loop.
+    // Treat a struct as private if it has no functions and is never returned, like a nested `State` module.
     const isInner = module && module !== moduleOf(file, e) && module.functions.length === 0 && !returned.has(module.name);
     const isPrivate = module && (isInner || isProcess(module) || textOf(file, module.range).includes('@opaque '));
     if (struct && !isPrivate) for (const [key, field] of fieldsOf(e)) note(`\`${key}\` of \`%${struct}{}\``, field, true);
@@ -67,7 +69,10 @@ function typesIn(file: FileFacts): ReadonlyMap<string, readonly string[]> {
 const fieldsOf = ({ pairs }: MapExpr): readonly (readonly [string, Expr])[] =>
   pairs.flatMap(({ key, value }) => (key.kind === 'atom' ? [[key.value, value] as const] : []));
 
-/** In a struct the clock is part of the type, as other modules and nodes compare the field with theirs. */
+/**
+ * Describes the type of a time value. For a struct field this includes the clock, since other modules and nodes compare it with their own
+ * time.
+ */
 function timeTypeOf(origin: Origin, e: Expr, isField: boolean): string {
   if (origin.kind !== 'clock') return unknown;
   const last = e.kind === 'call' && /^(?:to|from)_unix/.test(e.name) ? e : origin.at;

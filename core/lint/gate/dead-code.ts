@@ -1,4 +1,4 @@
-/** What an edit leaves unused or unreachable. The compiler warns of each. */
+/** Finds code that an edit leaves unused or unreachable, which would cause compiler warnings. */
 
 import { bindingAt, usesOf } from '../../analysis/values/bindings';
 import { capturesOf, clausesOf, localCallsOf } from '../../analysis/values/data-flow';
@@ -26,11 +26,11 @@ function unusedVariables(file: FileFacts): readonly string[] {
   });
 }
 
-/** A name that stands twice in the patterns compares two values. */
+/** Whether a variable occurs twice in the patterns, which makes it an equality test. */
 const isRepeated = (variable: Variable, patterns: readonly Expr[]): boolean =>
   patterns.flatMap((pattern) => [...descendants(pattern)]).filter((e) => isVariable(e, variable.name)).length > 1;
 
-/** The compiler reads these itself. */
+/** Attributes that the compiler reads, so they never count as unused. */
 const reserved = /^(?:impl|behaviour|derive|enforce_keys|\w*doc|compile|dialyzer|deprecated)$/;
 const aliasDirective = /^[ \t]*alias [\w.]+(?:\{[^}]*\}|, as: \w+)?/gm;
 

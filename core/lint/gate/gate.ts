@@ -1,4 +1,7 @@
-/** The check of every edit before it is offered or applied. It compares the files before and after, so faults that were there refuse nothing. */
+/**
+ * The gate checks every edit before it is offered or applied. It compares the files before and after, so existing faults do not reject an
+ * edit.
+ */
 
 import type { SourceFile, Sources } from '../../analysis/sources/source-file';
 import { groupBy, onceFor } from '../../elixir/facts';
@@ -16,13 +19,13 @@ import { hiddenFindings } from './hidden-findings';
 import { undefinedNames } from './undefined-names';
 
 export interface GateContext {
-  /** How the file of the finding is linted, with the project before the edit. The other files of an edit are linted in the same way. */
+  /** The lint options of the finding's file, with the project before the edit. They are used for all files that the edit touches. */
   readonly options: LintOptions;
-  /** By path: the findings before the edit, where they are known already. */
+  /** Findings before the edit, by path, to avoid linting those files again. */
   readonly known?: ReadonlyMap<string, readonly LintFinding[]>;
-  /** The rules whose findings the edit is meant to cure. */
+  /** The rules whose findings the edit is meant to resolve. */
   readonly curing?: readonly Rule[];
-  /** Parses the files where there is no project. */
+  /** Parses the files if there is no project. */
   readonly sources: Pick<Sources, 'of'>;
 }
 
@@ -51,7 +54,7 @@ export function refusalOf(
   return undefined;
 }
 
-/** The cheapest checks come first: the first fault ends the search. */
+/** Yields faults lazily, cheapest check first, since the caller stops at the first fault that it does not accept. */
 function* faultsOf(files: readonly EditedFile[], { options, sources, known, curing = [] }: GateContext): Iterable<Fault> {
   const real = options.context.project;
   const supposed = real?.supposing(new Map(files.map(({ path, after }) => [path, after])));
@@ -85,7 +88,7 @@ function findingsInManifest(manifest: Manifest, options: LintOptions): readonly 
 }
 
 function faultsOfCode(change: Change): readonly Fault[] {
-  // What half a file binds and uses is not known.
+  // If the file already had a syntax error, its bindings and uses are unreliable.
   if (change.before.broken) return [];
   if (change.after.broken) return [{ reason: 'leaves a syntax error' }];
   const faults: Fault[] = [];
@@ -98,7 +101,10 @@ function faultsOfCode(change: Change): readonly Fault[] {
   return faults;
 }
 
-/** A finding that only weighs more is not new: an edit can be the first sign of a cluster. */
+/**
+ * Reports rules that have more errors and warnings than they had findings before. A raised severity alone does not count, because the edit
+ * may be the project's first sign of a cluster.
+ */
 function newFindings(after: readonly LintFinding[], before: () => readonly LintFinding[]): readonly Fault[] {
   const grave = after.filter(({ severity }) => severity === 'error' || severity === 'warning');
   const known = groupBy(grave.length > 0 ? before() : [], ({ rule }) => rule.id);

@@ -8,11 +8,12 @@ import { applyEdits, contains } from '../../text/positions';
 import type { LintFinding } from '../linter';
 import type { Change, Fault } from './change';
 
-/** `findingsIn` lints a version of the file. It omits the rule that the edit is meant to cure. */
+/** `findingsIn` lints a version of the file, omitting the rules whose findings the edit is meant to resolve. */
 export function hiddenFindings(change: Change, findingsIn: (text: string) => readonly LintFinding[]): readonly Fault[] {
   const { before, after } = change;
   return movedCalls(change).flatMap(([old, moved]) => {
-    // New arguments, such as a timeout, may cure a finding. They are tried at the call's old place, to tell their effect from the move's.
+    // New arguments, such as a timeout, may resolve a finding. Try them at the call's old location, to separate their effect from the
+    // move's.
     const newText = old.args.length === moved.args.length ? textOf(before, old.range) : textOf(after, moved.range);
     const place = { start: old.range.start, end: old.range.start + newText.length };
     const unmoved = findingsIn(applyEdits(before.text, [{ range: old.range, newText }]));
@@ -26,7 +27,9 @@ export function hiddenFindings(change: Change, findingsIn: (text: string) => rea
 
 const countOfRule = (findings: readonly LintFinding[], { rule }: LintFinding): number => findings.filter((one) => one.rule === rule).length;
 
-/** Each call, before and after, whose result or failure now leaves another process unexamined. */
+/**
+ * Returns `[before, after]` for each call whose result was used, and which the edit moves into another process without checking it there.
+ */
 function movedCalls({ before, after }: Change): readonly (readonly [Call, Call])[] {
   return [...before.calls].flatMap(([name, calls]) => {
     const now = after.calls.get(name);

@@ -1,21 +1,21 @@
-/** What the page of a rule says, and a case of its tests. Both are written in Markdown: see docs/contributing/README.md. Types only. */
+/** Types for rule documentation pages and rule test cases. Both are written in Markdown: see docs/contributing/README.md. */
 import type { Range } from '../../text/positions';
 import type { Severity } from '../rule';
 
 export interface Page {
-  /** The generated sentence of a rule whose first edit has a proof in `test/proofs`. */
+  /** A generated sentence stating that the rule's first edit is proven by a test in `test/proofs`. */
   readonly proof?: string | undefined;
   /** Markdown: why it matters, when it does not, what the fix does. Hovers show the first sentence, below the message. */
   readonly rationale: string;
-  /** All that is written by hand above the examples: the rationale, and further sections. */
+  /** All non-generated text above the examples: the rationale and any further sections. */
   readonly introduction: string;
   readonly examples: readonly ShownExample[];
   readonly references: readonly string[];
 }
 
 /**
- * `bad` is reported exactly where comments `# ^^^` under a line point; `good` is not reported; where the rule has a fix, `bad` with `good` says
- * that the fix turns the one into the other, character for character.
+ * An example that is also a test. The rule must report `bad` exactly at its `# ^^^` comments, and must not report `good`. If the rule has a
+ * fix and both are given, the fix must turn `bad` into exactly `good`.
  */
 export interface Example {
   readonly title: string;
@@ -23,30 +23,33 @@ export interface Example {
   readonly good?: string;
   /** For each suggestion of the first finding in `bad`, the files that it changes, by path. */
   readonly suggested?: readonly Readonly<Record<string, string>>[];
-  /** The rule that reports what a suggestion leaves undone. */
+  /** The id of a rule that still reports a finding after the suggestion is applied. */
   readonly remaining?: string;
-  /** Of the gravest finding in `bad`, where it is not the rule's. */
+  /** The severity of the most severe finding in `bad`, if it differs from the rule's. */
   readonly severity?: Severity;
   /** The findings in `bad` are for the strict profile only. */
   readonly strict?: true;
-  /** Where the text stands. A file that is not Elixir, such as `rel/vm.args.eex`, is looked at by `checkProject`, always within a project. */
+  /** The example's file path. A non-Elixir file, such as `rel/vm.args.eex`, is checked by `checkProject`, always within a project. */
   readonly path: string;
-  /** Other files of the project by path, for rules that look beyond the file; without them the file is alone. */
+  /** The texts of the project's other files, by path. If absent, the example is linted without a project. */
   readonly project?: Readonly<Record<string, string>>;
 }
 
 export interface ShownExample extends Pick<Example, 'title' | 'bad' | 'good' | 'path'> {
-  /** All below its heading. */
+  /** The example's Markdown, without its heading. */
   readonly markdown: string;
-  /** The same with only its first remedy. Absent where it shows none. */
+  /** Like `markdown`, but with only one correction. Absent if the example shows none. */
   readonly withOneRemedy?: string;
 }
 
-/** An example where it is written. */
+/** An example with its location in a Markdown file. */
 export interface Case extends Example {
   readonly file: string;
-  /** Of its heading, from 1. */
+  /** The 1-based line of the heading. */
   readonly line: number;
-  /** In the file: all below its heading, and the labelled blocks of its expected edits; `alternatives` are the suggestions after the first. */
+  /**
+   * Ranges in the Markdown file. `body` is everything below the heading, and the others are the labelled blocks of expected code.
+   * `alternatives` covers the suggestions after the first.
+   */
   readonly ranges: { readonly body: Range; readonly suggested?: Range; readonly alternatives?: Range; readonly good?: Range };
 }

@@ -1,4 +1,4 @@
-/** Reads the Markdown of pages and cases. The build and the tests do; the product carries the result, and no Markdown parser. */
+/** Parses the Markdown of rule pages and test cases. Only the build and the tests use this, so the product needs no Markdown parser. */
 import { type Block, blocksOf, type Section, sectionsOf, withLineFeeds } from '../../text/markdown-blocks';
 import type { Range } from '../../text/positions';
 import type { Severity } from '../rule';
@@ -6,16 +6,16 @@ import type { Case, Page } from './page';
 
 export const defaultPath = 'lib/example.ex';
 
-/** Ends what is generated at the top of a page. */
+/** Marks the end of a page's generated header. */
 export const pageMarker = '<!-- `npm run generate` writes what is above this line, and the section on turning the rule off or on. -->';
 
-/** Begins `Page.proof`. */
+/** The first words of `Page.proof`, by which it is recognized. */
 export const proofOpening = 'The fix is proven on real nodes:';
 
-/** Sentences that say something about a case without a block of code. */
+/** Fixed sentences that configure a test case when they appear as a paragraph in it. */
 export const sentences = { noSuggestion: 'No edit is suggested.', emptyProject: 'In a project without other files.' };
 
-/** Throws where the page has no marker or an example cannot be read. */
+/** Parses a rule's page. Throws if it lacks `pageMarker` or has a malformed example. */
 export function readPage(file: string, source: string): { readonly page: Page; readonly cases: readonly Case[] } {
   const text = withLineFeeds(source);
   const blocks = blocksOf(text);
@@ -56,7 +56,7 @@ export function readPage(file: string, source: string): { readonly page: Page; r
   return { page, cases };
 }
 
-/** A file with a `##` heading for each case. Throws where one cannot be read. */
+/** Parses a test file with one `##` heading per case. Throws if a case is malformed. */
 export function readCases(file: string, source: string): readonly Case[] {
   const blocks = blocksOf(withLineFeeds(source));
   const first = blocks.findIndex(({ token }) => token.type === 'code' || (token.type === 'heading' && token.depth > 1));

@@ -1,4 +1,4 @@
-/** The text that can stand in for one call of a wrapper. */
+/** Builds the source text that replaces a call when its wrapper is inlined. */
 
 import { canMove } from '../../analysis/solver/inline';
 import { defaultsOf, namedIn } from '../../analysis/summaries/wrappers';
@@ -24,15 +24,15 @@ export interface CallSite extends Helper {
   readonly pieces: readonly Piece[];
   /** The pieces, with the arguments filled in. */
   readonly code: string;
-  /** By argument: the name of its parameter. */
+  /** The parameter name for each argument of the call. */
   readonly parameters: readonly string[];
-  /** The wrapper has a guard or a pattern, which other arguments might fail. */
+  /** Whether the wrapper has a guard or a pattern that different arguments might not match. */
   readonly isGuarded: boolean;
-  /** `code` does all that the call does, and belongs in the caller's module. */
+  /** Whether `code` can permanently replace the call: the wrapper is in the same module, and has no guard, logging or decorator. */
   readonly isReplaceable: boolean;
 }
 
-/** Undefined where substituting the arguments in the text could change the meaning. */
+/** Inlines one call as text. Returns undefined if substituting the arguments could change the meaning. */
 export function callSiteOf(file: FileFacts, call: Call, { home, def }: Helper): CallSite | undefined {
   const clause = def.clauses[0]?.clause;
   const result = clause && resultOf(home, clause.body);
@@ -74,7 +74,10 @@ export function callSiteOf(file: FileFacts, call: Call, { home, def }: Helper): 
   return { home, def, call, result, pieces, code, parameters, isGuarded, isReplaceable };
 }
 
-/** The only statement besides log lines, or `value` in `result = value; log; result`. The log must accept any result. */
+/**
+ * Returns the wrapper's only statement apart from logging, or `value` in `result = value; log; result`. The logging may only `inspect` the
+ * result, so that it works for any value.
+ */
 function resultOf(home: FileFacts, body: Expr): Expr | undefined {
   const [first, last, more] = statementsOf(body).filter((e, at, all) => at === all.length - 1 || !isLogging(e));
   if (!last) return first;
@@ -83,7 +86,10 @@ function resultOf(home: FileFacts, body: Expr): Expr | undefined {
   return usesOfPattern(home, first.pattern).every((use) => use === last || isInspected(use)) ? first.value : undefined;
 }
 
-/** A function's `rescue` is no expression, captures do not nest, and a string that spans lines cannot be indented. */
+/**
+ * Whether `result` can be inlined at the call. A function-level `rescue` is not an expression, captures do not nest, and a multi-line
+ * string cannot be reindented.
+ */
 function fitsAt(file: FileFacts, call: Call, result: Expr, home: FileFacts): boolean {
   if (result.kind === 'try' || (isInCapture(file, call) && hasPart(result, 'fn', 'capture', 'clause'))) return false;
   return ![...descendants(result)].some((e) => 'parts' in e && textOf(home, e.range).includes('\n'));
@@ -111,10 +117,10 @@ const tightKinds: readonly Expr['kind'][] = [
   'field',
 ];
 
-/** Whether the text of `e` stays one operand beside any operator. */
+/** Whether `e` needs no parentheses as the operand of any operator. */
 const bindsTightly = (e: Expr): boolean => (e.kind === 'call' ? !e.piped && e.parens !== undefined : tightKinds.includes(e.kind));
 
-/** Only a variable can be pinned. */
+/** Whether `value` can replace an operand of `parent`. A unary operator may be `^`, which accepts only a variable. */
 const isOperandSafe = (value: Expr, parent: Expr | undefined): boolean =>
   parent?.kind === 'unary' ? value.kind === 'variable' : bindsTightly(value);
 
@@ -130,7 +136,7 @@ interface Hole {
   readonly pieces: readonly Piece[];
 }
 
-/** Spells out a name that has its meaning only in the wrapper's module. */
+/** Returns replacements that make an alias, local call or attribute valid outside the wrapper's module. */
 function qualified(home: FileFacts, e: Expr): readonly Hole[] {
   if (e.kind === 'alias') return [{ range: e.range, pieces: [e.name] }];
   if (e.kind === 'call' && e.module && e.module !== 'Kernel' && !e.applied) return [{ range: e.callee, pieces: [calledName(e)] }];
@@ -150,7 +156,9 @@ function piecesOf({ text }: FileFacts, range: Range, holes: readonly Hole[]): re
   return [...pieces, text.slice(at, range.end)].filter((piece) => piece !== '');
 }
 
-/** A call that takes a parameter first is piped if the caller pipes it, however the wrapper writes it. */
+/**
+ * Splits the result into pieces. If it is a call with a parameter as first argument, it is piped exactly when the caller pipes that value.
+ */
 function piecesOfResult(file: FileFacts, call: Call, { home, def }: Helper, result: Expr, holes: readonly Hole[]): readonly Piece[] {
   const isDelegate = def.kind === 'defdelegate';
   if (result.kind !== 'call' || result.blocks || !(isDelegate || (!result.applied && result.args[0]?.kind === 'variable')))

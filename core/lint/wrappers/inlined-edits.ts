@@ -1,6 +1,6 @@
 /**
- * Edits for a finding behind a wrapper. Edit builders read and write text, so they are given a text in which the wrappers are written out,
- * and their edits are mapped back. This costs a parse, and happens only when edits are asked for.
+ * Builds edits for a finding that involves a wrapper. Edits work on source text, so the rule is given a text with the wrappers inlined, and
+ * its edits are mapped back. This needs extra parsing, so it happens only when edits are requested.
  */
 
 import { operationsIn } from '../../analysis/solver/operations';
@@ -15,13 +15,13 @@ import { callSiteOf, type Helper } from './call-site';
 import { mapEdits } from './map-edits';
 import { inlineText, type SourceMap, toInlined } from './source-map';
 
-/** Each level writes out the outermost calls. */
+/** The maximum number of inlining passes. Each pass inlines the outermost wrapper calls. */
 const maxLevels = 4;
 
 export interface InlinedFile {
   readonly text: string;
   placeOf(written: Range): Range | undefined;
-  /** Returns the suggestion for the written text, or an empty list if it cannot be made there. */
+  /** Maps a suggestion back to the original source. Returns an empty list if that is impossible. */
   mapBack(suggestion: Suggestion): readonly Suggestion[];
 }
 
@@ -35,7 +35,7 @@ export function helperOf({ name: fullName, parameters }: Wrapper, file: FileFact
   return def && { home, def };
 }
 
-/** Undefined if no call can be written out. */
+/** Inlines the file's wrapper calls as text. Returns undefined if none can be inlined. */
 export function inlinedFileOf(written: FileFacts, code: Code | undefined, sources: Pick<Sources, 'of'>): InlinedFile | undefined {
   const parse = (text: string): FileFacts => sources.of(written.path, text).facts();
   const maps: SourceMap[] = [];

@@ -1,4 +1,4 @@
-/** Turns edits of the inlined text into edits of the written one. */
+/** Maps edits of the inlined text back to edits of the original source. */
 
 import { canMove } from '../../analysis/solver/inline';
 import { bindingOf } from '../../analysis/values/bindings';
@@ -12,7 +12,7 @@ import type { SuggestedEdit } from '../rule';
 import type { CallSite, Piece } from './call-site';
 import { isOnlyCall, type Mapping, type SourceMap, totalGrowthOf, toWritten } from './source-map';
 
-/** The inlined text after the edits. `text` has the markers of tab stops where `file` has blanks. */
+/** The inlined text after the edits. `text` contains tab stop markers; `file` is parsed from it with spaces in their place. */
 interface Edited {
   readonly written: FileFacts;
   readonly file: FileFacts;
@@ -20,12 +20,12 @@ interface Edited {
 }
 
 /**
- * Each inlined call that the edits touch takes the first form that fits:
- * 1. The wrapper's code is still there, perhaps moved or with other arguments: it becomes a call again.
- * 2. The wrapper is private and has one caller: it gets the new code.
- * 3. The wrapper is in the caller's module and does nothing else: the new code replaces the call.
+ * Maps edits back to the original source. Each inlined call that they touch is handled by the first case that applies:
+ * 1. The wrapper's code is intact, though perhaps moved or with other arguments: turn it back into a call.
+ * 2. The wrapper is private and has one caller: put the new code into the wrapper.
+ * 3. The wrapper is in the caller's module and does nothing else: replace the call with the new code.
  *
- * Returns undefined if none fits.
+ * Returns undefined if no case applies.
  */
 export function mapEdits(
   map: SourceMap,
@@ -69,7 +69,9 @@ export function mapEdits(
   return [...inCallers, ...inHelpers, ...removals];
 }
 
-/** The edits were built without the calls of this wrapper in sight, so they must leave it alone. */
+/**
+ * Whether an edit changes the wrapper's definition. That is unsafe, because the rule could not see the wrapper's callers after inlining.
+ */
 const changesWrapper = ({ home, def }: CallSite, { path, range }: SuggestedEdit, written: FileFacts): boolean =>
   (path ?? written.path) === home.path && def.clauses.some(({ clause }) => overlaps(clause.range, range));
 
@@ -78,7 +80,10 @@ interface Region {
   readonly edits: readonly TextEdit[];
 }
 
-/** Text that is added beside an operator binds to one operand: `a - b` with ` * 2` is not the wrapper's result times 2. */
+/**
+ * Whether an edit affects inlined code. An adjacent insertion counts if the code has an operator: `a - b` followed by ` * 2` multiplies
+ * only `b`.
+ */
 function touches({ range, newText }: TextEdit, { inlined, site }: Mapping): boolean {
   const hasOperator = site?.result.kind === 'binary' || (site?.result.kind === 'call' && site.result.piped);
   return overlaps(inlined, range) || (hasOperator && contains(inlined, range) && !/^\r?\n/.test(newText));
@@ -141,8 +146,8 @@ function asCall({ written, text }: Edited, site: CallSite, e: Expr, exprs: reado
 }
 
 /**
- * Makes `e` the result of the wrapper, if it needs exactly the same arguments. It must call the same function, or be the `whole` of what
- * became of the wrapper's code.
+ * Moves `e` into the wrapper as its new result, if it uses exactly the call's arguments. `e` must call the same function as before, or
+ * cover `whole`, the edited range of the inlined code.
  */
 function intoHelper(
   { written, file, text }: Edited,
@@ -158,7 +163,10 @@ function intoHelper(
   const isBoundInside = (part: Expr): boolean => contains(e.range, (bindingOf(file, part)?.at ?? part).range);
   const useCount = (at: number): number => uses.filter(({ newText }) => newText === parameters[at]).length;
 
-  /** Replaces the arguments by their parameters, and returns whether the rest can do without the caller's variables. */
+  /**
+   * Replaces argument expressions with parameter names. Returns false if the code cannot move, as when it uses another of the caller's
+   * variables.
+   */
   function abstract(part: Expr): boolean {
     if (part.kind === 'variable' && !part.name.startsWith('&') && isBoundInside(part)) return !parameters.includes(part.name);
     const equal = call.args.flatMap(({ range }, at) => (isSameCode(textOf(written, range), textOf(file, part.range)) ? at : []));

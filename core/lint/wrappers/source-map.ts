@@ -1,4 +1,4 @@
-/** The text of a file with one level of wrappers written out, and where each part of it came from. */
+/** Inlines one level of wrapper calls in a file's text, and maps ranges between the original and the result. */
 
 import { everyCallSeen, localCallsOf } from '../../analysis/values/data-flow';
 import { type FileFacts, type FunctionDef, functionClauseOf, groupBy } from '../../elixir/facts';
@@ -6,9 +6,9 @@ import { applyEdits, contains, type Range, type TextEdit } from '../../text/posi
 import { withPreamble } from '../edits/leftovers';
 import type { CallSite } from './call-site';
 
-/** A call that was written out, or a private wrapper that was removed because no call of it is left. */
+/** An inlined call, or the removal of a private wrapper that has no calls left. */
 export interface Mapping extends TextEdit {
-  /** Where `newText` stands in the inlined text. */
+  /** The range of `newText` in the inlined text. */
   readonly inlined: Range;
   readonly def: FunctionDef;
   /** Absent for a removal. */
@@ -18,11 +18,11 @@ export interface Mapping extends TextEdit {
 export interface SourceMap {
   readonly written: FileFacts;
   readonly text: string;
-  /** In the order of the text. */
+  /** Sorted by position. */
   readonly mappings: readonly Mapping[];
 }
 
-/** Calls inside the arguments or the body of another wrapper are left to the next level. */
+/** Inlines the call sites. Calls inside the arguments or body of another wrapper are left for the next pass. */
 export function inlineText(written: FileFacts, all: readonly CallSite[]): SourceMap {
   const wrappers = new Set<FunctionDef | undefined>(all.map(({ def }) => def));
   const sites: CallSite[] = [];
@@ -68,7 +68,7 @@ const growthOf = ({ range, newText }: TextEdit): number => newText.length - (ran
 
 export const totalGrowthOf = (edits: readonly TextEdit[]): number => edits.reduce((sum, edit) => sum + growthOf(edit), 0);
 
-/** Where written code stands in the inlined text. Undefined inside a removed wrapper that has several callers. */
+/** Maps an original range to the inlined text. Returns undefined inside a removed wrapper that had several callers. */
 export function toInlined({ mappings }: SourceMap, range: Range): Range | undefined {
   const removed = mappings.find((each) => !each.site && contains(each.range, range));
   const [only, other] = mappings.filter(({ site, def }) => site && def === removed?.def);
@@ -79,7 +79,7 @@ export function toInlined({ mappings }: SourceMap, range: Range): Range | undefi
   return { start: moved('start'), end: moved('end') };
 }
 
-/** The written place of a range of the inlined text that cuts through no mapping. It excludes a removed wrapper at either end. */
+/** Maps a range of the inlined text to the original. The range must not split a mapping. A removed wrapper at either end is excluded. */
 export function toWritten({ mappings }: SourceMap, { start, end }: Range): Range {
   const last = end - totalGrowthOf(mappings.filter(({ inlined }) => inlined.start < end));
   return { start: Math.min(last, start - totalGrowthOf(mappings.filter(({ inlined }) => inlined.end <= start))), end: last };
