@@ -1,4 +1,4 @@
-/** What would make a finding wrong and no single file tells. Data: a rule asks, and the project answers. */
+/** Conditions that suppress a finding and need the whole project to decide. A rule lists them in `unless`, as plain data. */
 
 import { apart, OutOfSteps } from '../elixir/step-budget';
 import type { Place } from '../text/positions';
@@ -17,11 +17,10 @@ export type Condition =
   | ({ readonly unless: 'one server runs it' } & Written)
   | { readonly unless: 'its callers are the keys'; readonly call: CallSite; readonly parameter: number };
 
-/** How the project settles a condition. */
 export interface Settled {
-  /** Whether it holds: then there is nothing to report. */
+  /** Whether the condition holds, which suppresses the finding. */
   readonly holds: boolean;
-  /** What was found out, and where. */
+  /** The evidence for the result; `place` locates it. */
   readonly message?: string;
   readonly place?: Place;
 }
@@ -47,7 +46,7 @@ function keyOfCondition(condition: Condition): string {
     return `${keyOf(call.function)} ${call.at} ${stepAt(call).calls} ${JSON.stringify(rest)}`;
   }
   if (!('change' in condition)) return `${unless} ${condition.cache}`;
-  // Where in its function the cache is changed makes no difference.
+  // The key omits the position, since equal calls in one clause get the same answer.
   return `${unless} ${condition.cache} ${keyOf(condition.change.function)} ${stepAt(condition.change).calls} ${stepAt(condition.change).clause}`;
 }
 
@@ -77,7 +76,7 @@ function answerTo(code: Code, condition: Condition): Answer {
   }
 }
 
-/** Whether each way to a call begins in code that is run by hand: a seed, a task of Mix. */
+/** Whether every call path to the call comes from manually run code, such as a seed script or a Mix task. */
 function isRunByScripts(code: Code, call: CallSite): Answer {
   const script = onEveryWayTo(code, call, ({ function: fn }) => isRunByHand(code, fn) || undefined);
   return script ? { holds: true, because: 'Only a manually run script reaches this code.', at: script } : { holds: false };

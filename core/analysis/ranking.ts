@@ -1,4 +1,4 @@
-/** How much a lost update or a check-then-act race weighs: by what is lost, and by who can race. All rules of such races ask here. */
+/** Sets the severity of lost-update and check-then-act findings, by what can be lost and who can race. Shared by all such rules. */
 
 import { type FileFacts, moduleOf } from '../elixir/facts';
 import type { Call, Expr } from '../elixir/ir';
@@ -17,23 +17,23 @@ import { namesProcess } from './values/name-words';
 import { mayComeFrom } from './values/origins';
 
 export interface Race extends Omit<Section, 'reads'> {
-  /** Of a store: what is at stake follows from these. A claim has no `value`. */
+  /** The read from a store. With `value` it determines the stake. A claim of a key has no `value`. */
   readonly read?: Call | undefined;
   readonly value?: Expr | undefined;
   readonly key?: Expr | undefined;
   /** Where there is no `read`: the calls that may read what is checked. */
   readonly checked?: readonly Expr[];
-  /** A rate or an average, which an update more or less hardly changes. */
+  /** Whether the value is a rate or an average, which one lost update hardly changes. */
   readonly isApproximate?: boolean;
-  /** Of a row in the database. */
+  /** The written field, if the write is to a database row. */
   readonly field?: string | undefined;
-  /** Where the rule knows it better. */
+  /** Overrides the stake that is inferred from `read` and `value`. */
   readonly stake?: Stake | undefined;
-  /** Which of the requests and jobs that reach the write can meet there; by default all. */
+  /** Selects the requests and jobs that can race at the write. By default, all that reach it can. */
   readonly meets?: (entry: Entry) => boolean;
 }
 
-/** What is ranked of a finding. */
+/** The fields of a finding that ranking reads or sets. */
 interface Ranked {
   readonly severity?: string;
   readonly strict?: boolean;
@@ -42,7 +42,10 @@ interface Ranked {
   readonly unless?: readonly Condition[];
 }
 
-/** The finding with its guard, or with its rank and the conditions under which one process writes. What cannot be classified stays as it is. */
+/**
+ * Returns the finding with `silencedBy` if a guard prevents the race. Otherwise adjusts its severity, and adds related places and the
+ * single-writer conditions that suppress it. The severity is unchanged if the race cannot be classified.
+ */
 export function ranked<const Finding extends Ranked>(file: FileFacts, project: Around | undefined, race: Race, finding: Finding): Finding {
   const { write, read, value } = race;
   const call = callSiteOf(file, write);
@@ -55,7 +58,7 @@ export function ranked<const Finding extends Ranked>(file: FileFacts, project: A
   const everyNode = isWrittenByEveryNode(code, file, write) ? writerOnEveryNode(code, call) : undefined;
   const racer = everyNode ?? racerOf(code, call, race, stake);
   const isMild = stake !== undefined && 'at' in stake;
-  // Of a value that is no sum, the names around it do not tell that the valuable part is what is lost.
+  // Raise the severity only for a sum: in any other value, the lost part may not be the valuable one that the names suggest.
   const isGrave = stake && !isMild && racer && !race.isApproximate && (!read || !value || isSumOf(file, value, read));
   const related = [
     ...(finding.related ?? []),
@@ -88,7 +91,9 @@ function guardOf(file: FileFacts, project: Around | undefined, race: Race): Guar
 export const ownProcessOf = (file: FileFacts, write: Call): Guard | undefined =>
   isInOwnProcess(file, write) ? guardAt(file, write, 'Only the callbacks of one process run this, one at a time.') : undefined;
 
-/** A person runs a Mix task, so it has no rival. A name that suggests a data migration only lowers the severity. */
+/**
+ * Suppresses a finding in a Mix task, which is run manually and so does not race. A name like a data migration only lowers the severity.
+ */
 export function asOneOff<const Finding extends Ranked>(file: FileFacts, write: Call, finding: Finding): Finding {
   const isTask = moduleOf(file, write)?.name.startsWith('Mix.Tasks.');
   if (isTask) return { ...finding, silencedBy: guardAt(file, write, 'Only a manually run Mix task runs this.') };
@@ -98,7 +103,7 @@ export function asOneOff<const Finding extends Ranked>(file: FileFacts, write: C
 /** A key that is named like a pid is probably the caller's own. */
 const isNamedOwn = (key: Expr | undefined): boolean => key?.kind === 'variable' && namesProcess(key.name);
 
-/** A race needs two processes. The callers of a package are not known, so it has none of these. */
+/** Returns the conditions under which only one process writes. Not used for a package, whose callers are unknown. */
 function oneWriterConditions(file: FileFacts, call: CallSite, { write, key, field }: Race): readonly Condition[] {
   const parameter = key && parameterOf(file, key);
   return [
@@ -117,7 +122,7 @@ export function staysInOneServer(file: FileFacts, project: Around | undefined, w
 const perOf = ({ kind, function: fn }: Entry): string | undefined =>
   kind === 'callback' ? knownBehaviours.get(fn.behaviour ?? '')?.per : undefined;
 
-/** A request or a job that reaches the write. A job that counts attempts counts its own, one after the other. */
+/** Returns a concurrent entry point, such as a request or job, that reaches the write. A job does not race on its own attempt count. */
 function racerOf(code: Code, call: CallSite, { meets }: Race, stake: Stake | undefined): Entry | undefined {
   if (!stake || 'at' in stake) return undefined;
   return writersOf(code, call).find((entry) => {

@@ -8,19 +8,19 @@ import { walk } from './walk';
 export interface Above {
   /** Relative to the project, starting with `../`. */
   readonly paths: readonly string[];
-  /** The path of a file that is, or would be, one of them. */
+  /** Returns the project-relative path of a file that belongs in `paths`, even one created later. Otherwise undefined. */
   pathOf(file: string): string | undefined;
 }
 
-/** A folder with one of these is another project, and its files are its own. */
+/** A folder that contains one of these is another project, so its deployment files are skipped. */
 const projectFiles = /^(?:mix\.exs|rebar\.config|package\.json|go\.mod|Cargo\.toml|pyproject\.toml|Gemfile|pom\.xml|\.git)$/;
 export const notDeployed = /(?:^|\/)(?:tests?|spec|fixtures|examples?|samples?|docs?|node_modules)(?:\/|$)/;
 
-/** So that a small project in a huge repository stays fast. */
+/** Limits on the search, so that a small project in a huge repository stays fast. */
 const folderLimit = 2000;
 const fileLimit = 2000;
 
-/** What stands at the root of a repository, also in a copy without `.git`. */
+/** Entries that mark the root of a repository, even in a copy without `.git`. */
 const rootMarks = ['.git', '.github', '.gitlab-ci.yml', '.circleci', '.gitattributes', '.hg', '.jj'];
 const deploymentMarks = [
   ...['deploy', 'deployment', 'deployments', 'k8s', 'kubernetes', 'helm', 'chart', 'charts', 'manifests', 'infra', 'ops'],
@@ -30,8 +30,8 @@ const homeMarks = ['.profile', '.bashrc', '.zshrc', '.gitconfig', 'Library', 'Ap
 const levelLimit = 3;
 
 /**
- * Extends the folders around a project that is in no repository, such as an unpacked archive, to the nearest one that looks like the root of one,
- * or else has deployment files. Never to a home directory, or to a folder at the top of the file system such as `/tmp`.
+ * For a project outside any repository, such as an unpacked archive, extends `folders` up to the nearest ancestor that looks like a
+ * repository root, or else has deployment files. Never reaches a home directory, or a top-level folder such as `/tmp`.
  */
 async function withoutGit(files: FileSystem, folders: readonly string[]): Promise<readonly string[]> {
   const has = async (folder: string, names: readonly string[]): Promise<boolean> =>

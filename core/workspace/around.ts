@@ -1,21 +1,21 @@
-/** The folders around a file, as far up as a project and its configuration may reach. */
+/** Lists the ancestor folders in which to look for a file's project and configuration. */
 import type { FileSystem } from './files';
 import { folderOf, pathWithin, placeIn } from './places';
 
 /**
- * A folder and those around it, innermost first, up to the root of its repository. Without a repository they end with the folder that the user has
- * opened or named: what stands above it, perhaps in the user's home, says nothing about a file. A folder outside of all of these is alone.
+ * Returns a folder and its ancestors, innermost first, up to the repository root. Without a repository the list ends at the folder that the
+ * user opened, since anything above it (such as their home) is unrelated. A folder outside both is returned alone.
  */
 export type Around = (folder: string) => Promise<readonly string[]>;
 
-/** The innermost of these folders that holds a place. */
+/** Returns the deepest of the folders that contains `place`. */
 export function innermost(folders: readonly string[], place: string): string | undefined {
   return folders.filter((folder) => pathWithin(folder, place) !== undefined).sort((a, b) => b.length - a.length)[0];
 }
 
 interface Chain {
   readonly folders: readonly string[];
-  /** The last of them is the root of a repository. */
+  /** Whether the last folder is the root of a repository. */
   readonly isRepository: boolean;
 }
 
@@ -24,7 +24,7 @@ export function createAround(files: FileSystem, opened: () => readonly string[])
   const known = new Map<string, Promise<Chain>>();
 
   async function from(folder: string): Promise<Chain> {
-    // A virtual workspace shows no repository, and nothing above itself.
+    // A virtual workspace exposes no `.git` and no parent folders, so treat it as a repository root.
     if (folder.includes('://') && opened().includes(folder)) return { folders: [folder], isRepository: true };
     if (await files.stat(placeIn(folder, '.git'))) return { folders: [folder], isRepository: true };
     const parent = folderOf(folder);

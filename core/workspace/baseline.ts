@@ -1,4 +1,4 @@
-/** Baselines: the file format, and which findings of a text an entry stands for. The editor and the commands share both. */
+/** The baseline file format, and the matching of its entries to findings. Shared by the editor and the CLI. */
 import { groupBy } from '../elixir/facts';
 import type { LintFinding, Reported } from '../lint/finding';
 import { checksum } from '../text/checksum';
@@ -8,7 +8,7 @@ import { folderOf, pathFrom } from './places';
 
 export interface BaselineEntry {
   readonly rule: string;
-  /** Relative to the baseline's folder, so that it holds wherever a command is run. */
+  /** Relative to the baseline's folder, so that it does not depend on the working directory. */
   readonly path: string;
   readonly fingerprint: string;
   /** Tells apart findings that underline the same code. Older baselines lack it. */
@@ -16,9 +16,9 @@ export interface BaselineEntry {
 }
 
 export interface Baseline {
-  /** The absolute place of the baseline itself. */
+  /** The absolute path or URI of the baseline file. */
   readonly file: string;
-  /** By fingerprint. */
+  /** Keyed by fingerprint. */
   readonly entries: ReadonlyMap<string, BaselineEntry>;
 }
 
@@ -53,12 +53,15 @@ const isObject = (value: unknown): value is Readonly<Record<string, unknown>> =>
 const isEntry = (value: unknown): value is BaselineEntry =>
   isObject(value) && ['rule', 'path', 'fingerprint'].every((key) => typeof value[key] === 'string');
 
-/** The path by which the baseline at `baseline` names a file. */
+/** Returns the `path` that a file has in the entries of the baseline file at `baseline`. */
 export const entryPathOf = (baseline: string, file: string): string => pathFrom(folderOf(baseline) ?? baseline, file);
 
 const codeAt = (text: string, { start, end }: Range): string => text.slice(start, end).replace(/\s+/g, ' ');
 
-/** A fingerprint hashes the rule, the path, the underlined code and the number of equal findings before it, so ask in the order of the text. */
+/**
+ * A fingerprint hashes the rule, the path, the underlined code and the number of equal findings before it, so call the returned function in
+ * source order.
+ */
 export function createFingerprinter(): (rule: string, path: string, text: string, range: Range) => string {
   const seen = new Map<string, number>();
   return (rule, path, text, range) => {
@@ -81,7 +84,9 @@ export function lineHashOf(text: string, { start }: Range): string {
   return checksum(`${before}${after}`.replace(/\s/g, ''));
 }
 
-/** The findings and duplicates that the baseline has, each with its entry. `findings` are all those of the file, in the order of its text. */
+/**
+ * Maps the findings and duplicates that are in the baseline to their entries. `findings` must be all those of the file, in source order.
+ */
 export function matchBaseline(
   baseline: Baseline,
   file: string,
@@ -90,7 +95,7 @@ export function matchBaseline(
 ): ReadonlyMap<Reported, BaselineEntry> {
   const path = entryPathOf(baseline.file, file);
   const all = findings.flatMap((finding) => [finding, ...(finding.duplicates ?? [])]).sort((a, b) => a.range.start - b.range.start);
-  // Fingerprints count equal findings, and only older baselines counted the duplicates.
+  // Older baselines included duplicates when numbering equal findings, so try both numberings.
   const matches = new Map(
     (all.length > findings.length ? [findings, all] : [findings]).flatMap((each) => [...entriesFor(baseline, path, text, each)]),
   );

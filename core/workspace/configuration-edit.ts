@@ -5,7 +5,7 @@ import type { ConfigurationChange } from './protocol';
 
 type Path = readonly [string, ...string[]];
 
-/** `text` is empty for a new file. Undefined if it is too broken to edit. */
+/** Returns the edits that apply `change`, or undefined if the JSON is too broken to edit. Pass an empty `text` for a new file. */
 export function configurationEdits(text: string, change: ConfigurationChange): readonly TextEdit[] | undefined {
   const [path, value] = settingOf(change);
   if (text === '') return [insertion(0, `${JSON.stringify(nested(path, value), null, 2)}\n`)];

@@ -1,4 +1,4 @@
-/** The `.netsplit.json` files: which one holds for a file, and what is wrong in them. */
+/** Finds, parses and caches the `.netsplit.json` that applies to a file. */
 import { type Configuration, type ConfigurationError, emptyConfiguration, parseConfiguration } from '../lint/configuration';
 import type { Rule } from '../lint/rule';
 import type { Around } from './around';
@@ -14,26 +14,26 @@ export interface ConfigurationFile {
   readonly text: string;
   readonly configuration: Configuration;
   readonly errors: readonly ConfigurationError[];
-  /** Why there is no text. */
+  /** The reason, if the file could not be read. */
   readonly unreadable?: string;
-  /** The baseline that it names. A broken one is not among `errors`, because a command must be able to write it. */
+  /** The configured baseline. A broken one is not among `errors`, because a command must still be able to overwrite it. */
   readonly baseline?: Baseline | BrokenBaseline;
 }
 
 export interface Configurations {
-  /** The configuration in a folder, or else the nearest one around it. */
+  /** Returns the configuration in the folder or its nearest ancestor. */
   nearest(folder: string): Promise<ConfigurationFile | undefined>;
-  /** The configuration in this file, which the user has named. */
+  /** Loads a configuration file that the user specified. */
   named(file: string): Promise<ConfigurationFile>;
   /** Reads the file again; undefined when it is gone. */
   reload(file: string): Promise<ConfigurationFile | undefined>;
   /** The configurations to reload when this file changes: itself, or those whose baseline it is. */
   affectedBy(file: string): readonly string[];
-  /** Every file is looked for again at the next question. */
+  /** Clears the cache, so that every file is read again on next use. */
   forget(): void;
 }
 
-/** `onRead` is told of every file that was read, and of `undefined` when one is gone. */
+/** `onRead` is called with every configuration that is read, and with `undefined` when one has been deleted. */
 export function createConfigurations(
   files: FileSystem,
   around: Around,
@@ -43,7 +43,7 @@ export function createConfigurations(
   const known = new Map<string, Promise<ConfigurationFile | undefined>>();
   const lastGood = new Map<string, Configuration>();
   const read = new Set<string>();
-  /** Configuration → the baseline that it named last. */
+  /** Maps each configuration file to the baseline file that it last referred to. */
   const baselines = new Map<string, string>();
 
   async function load(file: string): Promise<ConfigurationFile | undefined> {

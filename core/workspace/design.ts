@@ -1,4 +1,4 @@
-/** What *Design this…* opens the CAP design wizard with. The wizard reads what the project runs by itself. */
+/** The arguments with which *Design this…* opens the design wizard. The wizard detects the project's stack itself. */
 import type { FileFacts } from '../elixir/facts';
 import type { LintFinding } from '../lint/linter';
 import type { DesignKind } from '../lint/rule';
@@ -9,7 +9,7 @@ import type { Linted } from './linting';
 export interface DesignSubject {
   /** The innermost module around the finding. */
   readonly name?: string;
-  /** The folder of its `mix.exs`, relative to the project's root: in an umbrella that of its application. */
+  /** The folder of the file's `mix.exs`, relative to the project root. In an umbrella, that of the child application. */
   readonly project?: string;
 }
 

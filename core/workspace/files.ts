@@ -1,4 +1,4 @@
-/** What Netsplit needs of the place where it runs: directories and texts. Everything else here stands on it. */
+/** The file system interface that each host implements, and on which the rest of `core/workspace` is built. */
 import type { Encoding } from '../text/encoding';
 import { limits } from '../text/limits';
 
@@ -7,7 +7,7 @@ export interface Entry {
   readonly kind: 'file' | 'directory' | 'link' | 'other';
 }
 
-/** A text without the byte order mark that may stand before it: offsets count from behind the mark, as editors do. */
+/** A file's text without its byte order mark, so that offsets agree with an editor's. */
 export interface SourceText {
   readonly kind: 'text';
   readonly text: string;
@@ -15,19 +15,18 @@ export interface SourceText {
   readonly encoding?: Encoding;
 }
 
-/** A file that is there but is no text to lint: too large, binary, neither UTF-8 nor UTF-16. */
+/** A file that exists but cannot be linted: too large, binary, or neither UTF-8 nor UTF-16. */
 export interface NotText {
   readonly kind: 'not text';
   readonly reason: string;
 }
 
-/** What the host would not give. */
+/** A file or directory that the host failed to read. */
 export interface Unreadable {
   readonly kind: 'unreadable';
   readonly reason: string;
 }
 
-/** There is nothing of that name. */
 export interface Missing {
   readonly kind: 'missing';
   readonly reason: string;
@@ -35,25 +34,25 @@ export interface Missing {
 
 export type Source = SourceText | NotText | Unreadable | Missing;
 
-/** What is at a place, once all links are followed, and where that really is. */
+/** The kind and real path of an entry, after resolving all symlinks. */
 export interface Followed {
   readonly kind: Exclude<Entry['kind'], 'link'>;
   readonly real: string;
 }
 
-/** A host answers at once or later. Places are as in `places.ts`. */
+/** Methods may be synchronous or asynchronous. They take paths or URIs, as described in `places.ts`. */
 export interface FileSystem {
-  /** `Feature.ex` and `feature.ex` are one file to git. */
+  /** Whether git treats `Feature.ex` and `feature.ex` as the same file. */
   readonly ignoresCase: boolean;
   list(directory: string): Answer<readonly Entry[] | Unreadable | Missing>;
   read(file: string): Answer<Source>;
-  /** Undefined where there is nothing. */
+  /** Follows symlinks. Returns undefined if the target does not exist. */
   stat(place: string): Answer<Followed | undefined>;
 }
 
 type Answer<Value> = Value | Promise<Value>;
 
-/** Larger files are generated or data, never linted; bytes. */
+/** In bytes. Larger files are assumed to be generated or data, and are never linted. */
 export const maxFileSize = limits.sourceFile.most;
 
 /** The text of a file; undefined when there is none to lint. */

@@ -1,4 +1,4 @@
-/** Applying fixes: which of them pass the gate, which go together, and how often. */
+/** Applies fixes: checks them with the gate, selects those that do not conflict, and repeats until none are left. */
 import type { Refusal } from '../lint/gate/change';
 import { refusalOf } from '../lint/gate/gate';
 import type { LintFinding } from '../lint/linter';
@@ -8,7 +8,7 @@ import { codeOf } from '../text/livebook';
 import { applyEdits, conflict, difference, type TextEdit } from '../text/positions';
 import type { Linted } from './linting';
 
-/** Whether applying a finding's fix needs a person's eyes; undefined without a fix. */
+/** Returns whether a finding's fix is safe or needs review; undefined if it has no fix. */
 export function safetyOf({ fix, rule }: LintFinding): Safety | undefined {
   return fix && (fix.safety ?? rule.fixable ?? 'unsafe');
 }
@@ -22,7 +22,7 @@ export function fixAsOffer(finding: LintFinding): readonly Offer[] {
   ];
 }
 
-/** The findings whose fixes can be applied at once: of two that touch one another the first. */
+/** Selects the fixes that can be applied together. Of two that conflict, the first wins. */
 export function compatible(findings: readonly LintFinding[]): {
   readonly fixed: readonly LintFinding[];
   readonly edits: readonly TextEdit[];
@@ -37,7 +37,7 @@ export function compatible(findings: readonly LintFinding[]): {
   return { fixed, edits };
 }
 
-/** The same without the fixes that the gate refuses. Those that go together are tried at once, as each try lints the file again. */
+/** Removes the fixes that the gate rejects. Non-conflicting fixes are first checked together, since each check lints the file again. */
 export function withCheckedFixes(linted: Linted): Linted {
   const { settings, text, result, gate } = linted;
   const { path, subject } = settings;
@@ -58,7 +58,7 @@ export function withCheckedFixes(linted: Linted): Linted {
 export interface Fixed {
   readonly before: string;
   readonly after: string;
-  /** From the one to the other. */
+  /** The edits that turn `before` into `after`. */
   readonly edits: readonly TextEdit[];
   /** How many findings were fixed. */
   readonly count: number;
@@ -68,7 +68,7 @@ export interface FixOptions {
   isWanted(finding: LintFinding, file: string): boolean;
   /** Whether a text of the file cannot be parsed. */
   isBroken(file: string, text: string): boolean;
-  /** Lints all files again, these with new texts: a fix in one may change what is found in another. */
+  /** Lints all files again, with new texts for those in `changed`: a fix in one file may change the findings in another. */
   relint(changed: ReadonlyMap<string, string>): Promise<ReadonlyMap<string, Linted>>;
 }
 
@@ -76,7 +76,7 @@ export interface Outcome {
   readonly fixes: ReadonlyMap<string, Fixed>;
   /** Files that are left as they are, because their fixes would break them. */
   readonly refused: ReadonlySet<string>;
-  /** What there is to say after the fixes. */
+  /** The lint results after the fixes. */
   readonly linted: ReadonlyMap<string, Linted>;
 }
 

@@ -1,4 +1,4 @@
-/** A text at its place → findings. */
+/** Lints one file of a workspace, given its text, settings and project. */
 import { type FileFacts, onceFor } from '../elixir/facts';
 import { elixirProblemOf, looksBroken } from '../elixir/problem';
 import { noteRead } from '../incremental/reads';
@@ -14,23 +14,26 @@ import { codeOf, staysInCells } from '../text/livebook';
 import type { ReadProblem } from '../text/problem';
 import type { FileSettings, Workspace } from './workspace';
 
-/** One text and what was found in it. */
+/** A file's text and its lint result. */
 export interface Linted {
   readonly settings: FileSettings;
   readonly text: string;
   readonly result: LintResult;
-  /** What was known of its project. */
+  /** The project facts that the file was linted with. */
   readonly project?: ProjectFacts;
-  /** Parses it, where no rule needed that. */
+  /** Returns the file's IR, parsing it now if no rule needed it. */
   facts(): FileFacts;
-  /** What its edits are checked with. */
+  /** The context in which the gate checks this file's edits. */
   readonly gate: GateContext;
 }
 
 export interface Linter {
-  /** The rules that can speak about a text; none: it need not be linted. */
+  /** Returns the enabled rules that may report on the text. If there are none, it need not be linted. */
   candidates(settings: FileSettings, text: string, project?: ProjectFacts, expandFor?: LintOptions['expandFor']): readonly Rule[];
-  /** Lints any text that could stand there: what does, and what would after a fix. Without a project nothing is proven by absence. */
+  /**
+   * Lints a text as the file's content, whether current or after a fix. Without a project, rules cannot conclude that something is missing
+   * from it.
+   */
   lint(
     settings: FileSettings,
     text: string,
@@ -41,13 +44,15 @@ export interface Linter {
   ): Linted;
   /** Whether a text cannot be parsed in full. */
   isBroken(settings: FileSettings, text: string): boolean;
-  /** What keeps a text from being understood in full. `quickly`: Elixir is only parsed if its delimiters do not match. */
+  /**
+   * Returns the syntax error or limit that prevents a full analysis. With `quickly`, Elixir is parsed only if its delimiters do not match.
+   */
   problemOf(settings: FileSettings, text: string, quickly?: boolean): ReadProblem | undefined;
 }
 
 const nothing: LintResult = { findings: [], suppressed: [], failures: [], settled: [] };
 
-/** The project as a file's configuration declares it. Whoever has it has read what its facts were built from. */
+/** Applies the configured `cluster` setting to the project, and records a cache dependency on the inputs of its facts. */
 function readAs(project: ProjectFacts, cluster: boolean | undefined): ProjectFacts {
   noteRead(project.read);
   return asDeclared(project, cluster);
@@ -67,7 +72,7 @@ export function createLinter(rules: readonly Rule[], { projects }: Workspace): L
     return (expandFor ? rules.filter((rule) => speaking.includes(rule) || expandFor.has(rule.id)) : speaking).filter(isOn);
   };
 
-  /** Of each state of a project the rules are asked once. */
+  /** Runs the project-level rules once per project state. */
   const saidOf = onceFor((project: ProjectFacts): ProjectResult => lintProject(project, rules));
 
   function lintManifestAt(

@@ -1,21 +1,21 @@
-/** Places of files and folders: absolute, with `/`, on a disk (`/home/ann/shop`, `c:/shop`) or elsewhere (`vscode-vfs://github/ann/shop`). */
+/** Helpers for places: absolute, `/`-separated paths (`/home/ann/shop`, `c:/shop`) or URIs (`vscode-vfs://github/ann/shop`). */
 
-/** Above it there is nothing. */
+/** Matches the root of a place: `/`, a drive, a UNC share, or a URI's scheme and authority. */
 const top = /^(?:[a-z][\w+.-]+:\/\/[^/]*|\/\/[^/]+\/[^/]+|[a-z]:)?\//i;
 
-/** The folder that holds a place; undefined at the top. */
+/** Returns the parent folder, or undefined for a root. */
 export function folderOf(place: string): string | undefined {
   const { length } = top.exec(place)?.[0] ?? '';
   return place.length > length ? place.slice(0, Math.max(length, place.lastIndexOf('/'))) : undefined;
 }
 
-/** The place at a path below a folder, or above it if the path starts with `../`. */
+/** Joins a folder and a relative path, which may start with `../`. */
 export function placeIn(folder: string, path: string): string {
   if (path.startsWith('../')) return placeIn(folderOf(folder) ?? folder, path.slice('../'.length));
   return path === '' ? folder : below(folder) + path;
 }
 
-/** The path that leads from a folder down to a place, empty for the folder itself; undefined for a place elsewhere. */
+/** Returns `place` relative to the folder: empty for the folder itself, undefined if it is outside. */
 export function pathWithin(folder: string, place: string): string | undefined {
   if (place === folder) return '';
   return place.startsWith(below(folder)) ? place.slice(below(folder).length) : undefined;
@@ -32,13 +32,12 @@ export function pathFrom(folder: string, place: string): string {
   return place;
 }
 
-/** The place that a user's relative path leads to. It may have `.` and `..` anywhere. */
+/** Resolves a user-supplied relative path, which may contain `.` and `..` anywhere. */
 export function resolvePlace(folder: string, path: string): string {
   const steps = path.split('/').filter((step) => step !== '.');
   return steps.reduce((place, step) => placeIn(place, step === '..' ? '../' : step), folder);
 }
 
-/** What the places below a folder begin with. */
 function below(folder: string): string {
   return folder.endsWith('/') ? folder : `${folder}/`;
 }

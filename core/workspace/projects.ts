@@ -14,7 +14,6 @@ import { folderOf, nameOf, pathWithin, placeIn } from './places';
 import { appsPathOf } from './umbrella';
 import { type Walk, walk } from './walk';
 
-/** Files read at the same time. */
 const width = 16;
 
 interface Project {
@@ -22,44 +21,44 @@ interface Project {
   readonly recorder: Recorder | undefined;
   /** The texts of all its files, by path relative to the root. */
   readonly files: Map<string, string>;
-  /** Those of them that are Elixir, and those that are not. */
+  /** The Elixir files among `files`; `manifests` has the rest. */
   sources: Sources;
   readonly manifests: Map<string, string>;
   /** Paths whose text may have changed. */
   readonly stale: Set<string>;
-  /** Absent until the folder has been walked, and again when what belongs to the project may have changed. */
+  /** The last directory scan. Undefined before the first, and whenever the set of files may have changed. */
   walk?: Walk;
-  /** The deployment files of the repository above it, found by the same walk. */
+  /** The repository's deployment files outside the project, refreshed together with `walk`. */
   above?: Above;
-  /** What all of its files say together. */
+  /** The cached project facts, reset on every change. */
   whole?: ProjectFacts | undefined;
-  /** Updates run one after the other. */
+  /** The last queued update, so that updates run one at a time. */
   updating: Promise<unknown>;
 }
 
 export interface Projects {
   /** The root of the project that the files of a folder belong to: where its `mix.exs` is, or that of the umbrella that it is part of. */
   rootOf(folder: string): Promise<string | undefined>;
-  /** The root of the outermost project around one: a fixture of its tests is a project in a folder of another one. */
+  /** Returns the root of the outermost project that contains this one, which differs for a fixture inside another project's tests. */
   outermostOf(root: string): Promise<string>;
   /**
-   * What the project is, with every change made so far; undefined when it has too many files to be read. `asking` are the files that the answer is for:
-   * they are part of the project though a `.gitignore` names them.
+   * Returns the project's up-to-date facts, or undefined if it has too many files. The files in `asking` are included even if git ignores
+   * them.
    */
   factsOf(root: string, asking?: readonly string[]): Promise<ProjectFacts | undefined>;
-  /** Whether it is known to have too many files. */
+  /** Whether the last scan of the project exceeded the file limit. */
   isTooLarge(root: string): boolean;
-  /** A file of the project, or of none, with this text. */
+  /** Returns a `SourceFile` with this text, in the project at `root` or standalone. */
   sourceOf(root: string | undefined, path: string, text: string): SourceFile;
-  /** What the project would be with this text in the place of a file that is not Elixir; undefined while it is not known. */
+  /** Returns the project's facts as if a non-Elixir file had this text. Undefined until the project has been fully scanned. */
   withText(root: string, path: string, text: string): ProjectFacts | undefined;
   /** The files of the project, by path, as last read. */
   pathsOf(root: string): readonly string[];
   /** Text of a file of the project, by its path, as last read. */
   textOf(root: string, path: string): string | undefined;
-  /** A file has another text, is new or is gone. Returns whether a project may depend on it. */
+  /** Call this when a file is edited, created or deleted. Returns whether a project may depend on it. */
   changed(file: string): boolean;
-  /** Everything may have changed. */
+  /** Invalidates all projects, so that they are scanned again. */
   forget(): void;
   /** Frees the projects in a folder. */
   drop(folder: string): void;
@@ -72,9 +71,9 @@ export interface ProjectsOptions {
   /** The cache of a project, where the host has one. */
   readonly recorderOf?: ((root: string) => Recorder) | undefined;
   readonly tuning?: Tuning;
-  /** More files than this, and the project is not read; absent: all are. */
+  /** Returns the file count above which a project is not read. No limit by default. */
   maxFiles?(root: string): Promise<number>;
-  /** A project has more files than that. */
+  /** Called when a project exceeds `maxFiles`. */
   onTooLarge?(root: string, limit: number): void;
 }
 
@@ -130,11 +129,11 @@ export function createProjects({ files, around, extract, recorderOf, tuning, max
     const nested: string[] = [];
     const found = await walk(files, around, root, {
       wanted: (file) => isWanted(pathWithin(root, file) ?? ''),
-      // A nested project is one of its own, unless it is an app of this umbrella.
+      // Skip a nested Mix project, unless it is an app of this umbrella.
       enter(folder, entries) {
         const path = pathWithin(root, folder);
         const isOwn = !entries.some(({ name }) => name === 'mix.exs') || isAppOf(mix, path);
-        // By way of `../`, like every file that is not the project's own.
+        // Keep its `mix.exs` under a `../` path, which marks files that are not the project's own.
         if (!isOwn && path && !notDeployed.test(path)) nested.push(`../${nameOf(root)}/${path}/mix.exs`);
         return isOwn;
       },
@@ -150,7 +149,7 @@ export function createProjects({ files, around, extract, recorderOf, tuning, max
     return found;
   }
 
-  /** Reads what is stale; false when there are too many files. */
+  /** Rereads the stale files. Returns false if the project has too many files. */
   async function update(project: Project): Promise<boolean> {
     if (!project.walk) {
       project.walk = await scan(project);
@@ -167,7 +166,7 @@ export function createProjects({ files, around, extract, recorderOf, tuning, max
         const [text, before] = [texts[at], project.files.get(path)];
         if (text === before) return;
         changes.set(path, text);
-        // Other folders are the project's own now.
+        // A changed `apps_path` changes which folders belong to the project, so scan again.
         if (path === 'mix.exs' && before !== undefined && appsPathOf(text ?? '') !== appsPathOf(before)) delete project.walk;
       });
     }
@@ -213,7 +212,7 @@ export function createProjects({ files, around, extract, recorderOf, tuning, max
         const path = pathWithin(project.root, file) ?? project.above?.pathOf(file);
         if (!path || isFetchedOrBuilt(path)) continue;
         const isKnown = project.files.has(path);
-        // What the project consists of may be different now.
+        // The set of project files may have changed, so scan again.
         if (nameOf(file) === '.gitignore' || ((isMix || path.startsWith('../')) && !isKnown)) delete project.walk;
         else if (isKnown || (isWanted(path) && project.walk?.complete && !project.walk.leavesOut(file))) project.stale.add(path);
         else continue;
@@ -234,7 +233,7 @@ export function createProjects({ files, around, extract, recorderOf, tuning, max
 
 const isWanted = (path: string): boolean => isElixir(path) || isProjectFile(path);
 
-/** Undefined: the file is gone. */
+/** Updates the project's texts. An undefined text removes the file. */
 function change(project: Project, changes: ReadonlyMap<string, string | undefined>): void {
   if (changes.size === 0) return;
   const elixir = new Map([...changes].filter(([path]) => kindOf(path) === undefined && !isNeighbour(path)));
@@ -251,7 +250,7 @@ function change(project: Project, changes: ReadonlyMap<string, string | undefine
 const build = ({ root, manifests, sources, recorder }: Project): ProjectFacts =>
   buildProject({ root, texts: manifests, sources, recorder });
 
-/** Whether `mix.exs` is an umbrella's that holds the app at `path`, relative to it. */
+/** Whether `mix`, the text of a `mix.exs`, declares an umbrella that has an app at the relative `path`. */
 function isAppOf(mix: string | undefined, path: string | undefined): boolean {
   const apps = appsPathOf(mix ?? '');
   const inside = apps === undefined ? undefined : pathWithin(apps, path ?? '');

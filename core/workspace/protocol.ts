@@ -1,4 +1,4 @@
-/** What client and server agree on beside the Language Server Protocol. Plain types and names. */
+/** Netsplit's extensions to the Language Server Protocol: the names and types that client and server share. */
 
 import type { FindingFacts, RuleFacts } from '../lint/evidence';
 import type { Formation } from '../project/formation/model';
@@ -34,7 +34,7 @@ export interface FixArguments {
   /** Where the finding begins. */
   readonly line: number;
   readonly character: number;
-  /** Of the code action. */
+  /** The title of the code action to apply. */
   readonly title: string;
 }
 
@@ -57,7 +57,7 @@ export const caveatCommand = 'netsplit.showCaveat';
 export const simulateCommand = 'netsplit.simulate';
 
 export interface SimulateArguments {
-  /** As `netsplit simulate` calls it. */
+  /** The scenario's name, as passed to `netsplit simulate`. */
   readonly preset: string;
 }
 
@@ -65,7 +65,7 @@ export interface SimulateArguments {
 export const designCommand = 'netsplit.design';
 
 export interface DesignArguments {
-  /** As `netsplit decide` takes them with `--kind` and `--name`. */
+  /** The values of `--kind` and `--name` in `netsplit decide`. */
   readonly answers: { readonly kind: string; readonly name?: string };
   /** URI of the folder with the `mix.exs`. */
   readonly project?: string;
@@ -79,7 +79,7 @@ export const drillFindingCommand = 'netsplit.runOnRealNodes';
 
 /** A file for `test/netsplit`. */
 export interface LabFile {
-  /** Without a directory. It ends in `.race.exs` or `.drill.exs`. */
+  /** The file name, without a directory. Ends in `.race.exs` or `.drill.exs`. */
   readonly name: string;
   readonly text: string;
 }
@@ -87,7 +87,7 @@ export interface LabFile {
 export type RaceFile = LabFile;
 
 export interface ReproduceArguments extends LabFile {
-  /** Of the file with the finding. */
+  /** The URI of the file with the finding. */
   readonly uri: string;
 }
 
@@ -103,7 +103,7 @@ export interface Declaration {
 
 export interface RacesInFile {
   readonly races: readonly Declaration[];
-  /** It has a syntax error, so races may be missing. */
+  /** Whether the file has a syntax error, so races may be missing. */
   readonly isBroken: boolean;
 }
 
@@ -112,49 +112,52 @@ export const drillsInFile = 'netsplit/drillsInFile';
 
 export interface DrillsInFile {
   readonly drills: readonly Declaration[];
-  /** It has a syntax error, so drills may be missing. */
+  /** Whether the file has a syntax error, so drills may be missing. */
   readonly isBroken: boolean;
 }
 
-/** Extends `textDocument/diagnostic` and `textDocument/codeAction`: a failed race or drill offers the fix of its cause, even if the baseline hides that. */
+/**
+ * Extends `textDocument/diagnostic` and `textDocument/codeAction` to include baselined findings, so that a failed race or drill can offer
+ * their fix.
+ */
 export interface BaselineParams {
   readonly includeBaseline?: boolean;
 }
 
-/** `initializationOptions`: all of them are optional, so that any editor can start the server without. */
+/** The server's `initializationOptions`. All are optional, so that any editor can start it. */
 export interface InitializationOptions {
-  /** URI of the folder with the rules' pages; else the pages beside the server. */
+  /** The URI of the folder with the rule documentation. Defaults to the pages next to the server. */
   readonly pages?: string;
-  /** Which of the commands above the client has: actions that need another one are not offered. */
+  /** The commands above that the client implements. Actions that need any other are not offered. */
   readonly commands?: readonly string[];
-  /** Links to `command:` URIs run `explainCommand` and `fixCommand`. */
+  /** Whether the client runs `command:` links to `explainCommand` and `fixCommand`. */
   readonly commandLinks?: boolean;
-  /** The client answers `listDirectory` and `readFile`. */
+  /** Whether the client handles the `listDirectory` and `readFile` requests. */
   readonly files?: boolean;
-  /** What `workspace/configuration` would answer for the section `netsplit`, for clients without it. */
+  /** The `netsplit` settings, for clients that do not support `workspace/configuration`. */
   readonly settings?: unknown;
 }
 
-/** Request to the server: what holds for the file `{ uri }`; answered with a `FileStatus`. */
+/** Request to the server: returns the `FileStatus` of the file `{ uri }`. */
 export const fileStatus = 'netsplit/fileStatus';
 
-/** What a status bar says about a file beside its findings. */
+/** The lint status of a file, for the status bar. */
 export interface FileStatus {
-  /** Why it has no findings whatever it says: turned off in the settings, excluded in `.netsplit.json`, fetched or built, over 2 MiB. */
+  /** Why the file is not linted: turned off in the settings, excluded in `.netsplit.json`, a dependency or build output, or over 2 MiB. */
   readonly notLinted?: NotLinted | 'tooLarge';
-  /** URI of the `.netsplit.json` that holds for it. */
+  /** The URI of the `.netsplit.json` that applies to the file. */
   readonly configuration?: string;
-  /** How many errors that file has: as long as there are any, what it said before holds. */
+  /** The number of errors in that configuration. While there are any, its last valid version applies. */
   readonly configurationErrors?: number;
-  /** Its project has more than `netsplit.maxFiles` files, so that rules which have to know all of them are silent. */
+  /** Whether the project has more than `netsplit.maxFiles` files, so rules that need the whole project report nothing. */
   readonly projectTooLarge?: boolean;
-  /** Milliseconds that its newest text took. */
+  /** How long linting the latest text took, in milliseconds. */
   readonly took?: number;
-  /** Its newest text has not been linted yet, so that what is shown may be old. */
+  /** Set while the latest text has not been linted, so the findings shown may be outdated. */
   readonly pending?: true;
   /** Ids of the rules that did not finish, so that findings of theirs may be missing. */
   readonly unfinished?: readonly string[];
-  /** The syntax error or limit that keeps it from being checked in full; line and column count from 1. A `template` is not meant to be valid. */
+  /** The syntax error or limit that prevents a full check; line and column count from 1. `template` marks a file not meant to be valid. */
   readonly problem?: { readonly line: number; readonly column: number; readonly cause: string; readonly template?: true };
 }
 
@@ -169,11 +172,11 @@ export const lintWorkspace = 'netsplit/lintWorkspace';
 export interface WorkspaceSummary {
   readonly files: number;
   readonly findings: number;
-  /** Whether it saw every file, or was ended: by the user, by the number of files that are allowed, by the time that it took. */
+  /** Whether every file was linted, or the run was stopped by the user, the file limit or the time limit. */
   readonly ended: 'complete' | 'cancelled' | 'maxFiles' | 'time';
 }
 
-/** Request to the server: what the cluster of the project is that the file `{ uri }` belongs to; answered with a `ProjectReview`. */
+/** Request to the server: returns the `ProjectReview` (cluster review) of the project that contains the file `{ uri }`. */
 export const reviewOfProject = 'netsplit/review';
 
 /** A review, whose paths are relative to `root`; or why there is none: there is no Mix project, or one with more than `netsplit.maxFiles` files. */
@@ -187,7 +190,7 @@ export type ProjectReview =
     }
   | { readonly none: 'noProject' | 'tooLarge' };
 
-/** The documents that the server looks at, as filters of the protocol: Elixir, and what may be a manifest of a project. */
+/** LSP document filters for the files that the server lints: Elixir, notebooks and possible deployment manifests. */
 export const lintedDocuments = [
   { language: 'elixir' },
   { pattern: '**/*.livemd' },
@@ -199,13 +202,16 @@ export const lintedDocuments = [
   { pattern: '**/*.{Dockerfile,dockerfile,Containerfile,containerfile}' },
 ] as const;
 
-/** Request to the server: what a few rules find, and what they say, for a gotcha or an investigation. `EvidenceParams` → `Evidence`. */
+/**
+ * Request to the server: returns the descriptions and findings of selected rules, for a gotcha or an investigation. `EvidenceParams` →
+ * `Evidence`.
+ */
 export const evidence = 'netsplit/evidence';
 
 export interface EvidenceParams {
-  /** Ids; those that no rule has are left out of the answer. Rules that are off until asked for run as well. */
+  /** Rule ids. Unknown ids are ignored, and rules that are off by default run as well. */
   readonly rules: readonly string[];
-  /** URIs; every Elixir file of the open folders where absent. */
+  /** The URIs to lint. Defaults to every Elixir file in the open folders. */
   readonly files?: readonly string[];
 }
 
@@ -215,7 +221,7 @@ export interface Evidence {
   readonly findings: readonly (Omit<FindingFacts, 'rule'> & { readonly rule: string; readonly uri: string })[];
 }
 
-/** Request to the server: what a diagnosis needs of the project that a file belongs to. `ClusterFactsParams` → `ClusterFacts`. */
+/** Request to the server: returns the facts about a file's project that a diagnosis needs. `ClusterFactsParams` → `ClusterFacts`. */
 export const clusterFacts = 'netsplit/clusterFacts';
 
 export interface ClusterFactsParams extends FileParams {
@@ -229,7 +235,7 @@ export type ClusterFacts =
       readonly name: string;
       readonly root: string;
       readonly formation: Formation;
-      /** The project's names for those in the catalogue of symptoms: `MyApp.Repo` → `Shop.Repo`. */
+      /** Maps the placeholder names in the symptom catalogue to the project's own: `MyApp.Repo` → `Shop.Repo`. */
       readonly names: Readonly<Record<string, string>>;
       readonly evidence: Evidence;
     }

@@ -1,4 +1,4 @@
-/** What a review needs beside a project's facts and findings: its configuration, and its path dependencies. */
+/** Loads the inputs of a review other than facts and findings: the `cluster` setting and the path dependencies. */
 
 import type { FileFacts } from '../elixir/facts';
 import { stringValue } from '../elixir/ir';
@@ -18,7 +18,7 @@ export async function reviewContextOf(
   return { cluster, pathDependencies: await pathDependenciesOf(workspace, project) };
 }
 
-/** Also those of the dependencies. Only folders within the repository are read. */
+/** Returns the project's path dependencies, transitively. Only folders within the repository are read. */
 async function pathDependenciesOf({ projects, around }: Workspace, own: ProjectFacts): Promise<readonly PathDependency[]> {
   const top = (await around(own.root)).at(-1) ?? own.root;
   const read = async (name: string, candidates: readonly string[]): Promise<ProjectFacts | undefined> => {
@@ -54,7 +54,10 @@ async function pathDependenciesOf({ projects, around }: Workspace, own: ProjectF
   return dependencies;
 }
 
-/** A computed path is looked for at and below each folder that `mix.exs` names. */
+/**
+ * Returns the path dependencies in a `mix.exs`. For a computed path, the candidates are each path-like string in the file, with and without
+ * the dependency's name appended.
+ */
 function declarationsIn(file: FileFacts) {
   const all = readMix(file)?.dependencies ?? [];
   const written = [...new Set(file.exprs.flatMap((e) => (e.kind === 'string' ? (stringValue(e) ?? e.parts[0]) : undefined) ?? []))];
@@ -62,7 +65,7 @@ function declarationsIn(file: FileFacts) {
   return all.flatMap(({ name, folder, isFolderOptional, only, range }) => {
     if (folder === undefined || !isForProduction(only)) return [];
     const folders = folder === '' ? named.flatMap((each) => [each, `${each}/${name}`]) : [folder];
-    // Another branch takes it from Hex or Git.
+    // The folder is optional if another branch takes the dependency from Hex or Git.
     return { name, range, folders, isOptional: isFolderOptional || all.some((other) => other.name === name && other.folder === undefined) };
   });
 }

@@ -1,4 +1,4 @@
-/** The suggestions of a finding, laid out for the project's formatter and checked by the gate. */
+/** Prepares a finding's suggestions: formats them like the project's formatter, and checks them with the gate. */
 import { defaultWidth, loadLayout } from '../elixir/layout/layout';
 import { withBudget } from '../elixir/step-budget';
 import type { Refusal } from '../lint/gate/change';
@@ -12,14 +12,14 @@ import type { Linted } from './linting';
 import { folderOf, pathWithin, placeIn } from './places';
 import type { FileSettings, Workspace } from './workspace';
 
-/** What laying out the suggestions of a file needs of the host. */
+/** The formatter and line width for a file's suggestions. */
 export type Offering = Pick<OfferContext, 'layout' | 'width'>;
 
 export async function offeringAt(settings: FileSettings, workspace: Workspace): Promise<Offering> {
   return { layout: await loadLayout(), width: await lineLengthAt(settings, workspace) };
 }
 
-/** The suggestions that a user is offered: none of class `lab`, and templates marked as such. */
+/** Returns the suggestions to show to a user: omits those of class `lab`, and adds "(fill in)" to the titles of templates. */
 export const offersWith: typeof offersWithLab = (offering, finding, ...rest) => {
   const suggestions = () => finding.suggestions?.().filter((suggestion) => suggestion.class !== 'lab') ?? [];
   return offersWithLab(offering, { ...finding, suggestions }, ...rest).map((offer) =>
@@ -28,8 +28,8 @@ export const offersWith: typeof offersWithLab = (offering, finding, ...rest) => 
 };
 
 /**
- * Building and laying out suggestions costs more than finding the bug, so they are asked for when they are shown, not at every keystroke. A rule
- * that fails to build them is passed to `onFailure`, and keeps its finding. Those that the gate refuses are passed to `onRefusal`.
+ * Builds, formats and checks all of a finding's suggestions. This costs more than linting, so call it only when they are shown. If the rule
+ * throws, `onFailure` is called and the finding remains. Suggestions that the gate rejects go to `onRefusal`.
  */
 export function offersWithLab(
   offering: Offering,
@@ -54,7 +54,7 @@ export function offersWithLab(
     textOf: (path: string) => (path === settings.path ? code : project?.textOf(path)),
     isElixir: (path: string) => (path === settings.path ? settings.subject === 'elixir' : isElixir(path)),
   };
-  // What goes at the top of a script goes into the first cell of a notebook.
+  // In a notebook, an edit at the top of the file moves to the first Elixir cell.
   const top = isNotebook(settings.path) ? (elixirCells(text)[0]?.start ?? 0) : 0;
   const own = ({ path, range, ...edit }: SuggestedEdit): SuggestedEdit =>
     path === undefined || path === settings.path

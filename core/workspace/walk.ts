@@ -1,4 +1,4 @@
-/** Which files below a folder are the user's own: neither fetched nor built, nor left out by a `.gitignore`. */
+/** Lists the user's files below a folder, skipping dependencies, build output and anything in a `.gitignore`. */
 import { isFetchedOrBuilt } from '../analysis/sources/file-role';
 import { onceFor } from '../elixir/facts';
 import { ignoreFileMatcher, type Matcher } from '../text/globs';
@@ -7,30 +7,30 @@ import { type Entry, type FileSystem, textOf } from './files';
 import { pathWithin, placeIn } from './places';
 
 export interface WalkOptions {
-  /** Whether a file is looked for. */
+  /** Whether to include a file. */
   wanted(file: string): boolean | Promise<boolean>;
-  /** Whether a folder with these entries is looked into; absent: each one. */
+  /** Whether to descend into a folder with these entries. Defaults to true. */
   enter?(folder: string, entries: readonly Entry[]): boolean;
-  /** The most files that are wanted; absent: all. */
+  /** The maximum number of files. Unlimited by default. */
   readonly limit?: number;
   isCancelled?(): boolean;
 }
 
 export interface Walk {
-  /** In the order of their names, links last. */
+  /** Sorted by name, with files reached through symlinks last. */
   readonly files: readonly FoundFile[];
-  /** Folders that the host would not let us look into. */
+  /** Folders that could not be listed. */
   readonly unreadable: readonly { readonly folder: string; readonly reason: string }[];
-  /** There are no more files than the limit allows, and nobody cancelled it. */
+  /** False if the walk exceeded `limit` or was cancelled. */
   readonly complete: boolean;
-  /** Whether a place below the folder is left out, also one that was not there yet. */
+  /** Whether the walk would skip this place below the folder, even one that did not exist at the time. */
   leavesOut(place: string): boolean;
 }
 
 export interface FoundFile {
-  /** As it was reached. */
+  /** The path by which the file was reached, possibly through symlinks. */
   readonly file: string;
-  /** With every link below the folder followed. */
+  /** The path with all symlinks below the start folder resolved. */
   readonly real: string;
 }
 
@@ -41,10 +41,12 @@ interface IgnoreFile {
   readonly matches: Matcher;
 }
 
-/** By folder. A matcher keeps its answers, and a run walks twice: for the files to lint, and for their project. */
+/**
+ * Caches `.gitignore` matchers by folder. They memoize their results, and a run walks twice: for the files to lint, and for their project.
+ */
 const ignoreFilesOf = onceFor((_: FileSystem) => new Map<string, IgnoreFile>());
 
-/** Links are followed where they lead to a place below `start` that is not walked already. */
+/** Lists the wanted files below `start`. Follows a symlink only if its target is below `start` and has not been visited. */
 export async function walk(files: FileSystem, around: Around, start: string, options: WalkOptions): Promise<Walk> {
   const { wanted, enter = () => true, limit = Number.POSITIVE_INFINITY, isCancelled = () => false } = options;
   const found: FoundFile[] = [];
@@ -104,7 +106,7 @@ export async function walk(files: FileSystem, around: Around, start: string, opt
   };
 
   const above = (await Promise.all((await around(start)).slice(1).reverse().map(ignoreFileIn))).flat();
-  // Somebody wants to see the folder, though it is left out itself.
+  // If the start folder itself is ignored, it was requested explicitly, so disregard the outer `.gitignore` files.
   const outer = isIgnored(above, `${start}/`) ? [] : above;
   const all: IgnoreFile[] = [...outer];
   await visit(start, start, outer);
@@ -120,7 +122,7 @@ export async function walk(files: FileSystem, around: Around, start: string, opt
   };
 }
 
-/** Whether a place is left out; that of a folder ends with `/`. The innermost file that says something decides, as in git. */
+/** Whether git ignores the place; a folder must end with `/`. The innermost `.gitignore` with a matching pattern decides. */
 function isIgnored(files: readonly IgnoreFile[], place: string): boolean {
   for (let i = files.length - 1; i >= 0; i--) {
     const file = files[i];

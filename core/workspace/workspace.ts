@@ -16,9 +16,9 @@ export interface WorkspaceOptions extends Omit<ProjectsOptions, 'around'> {
   folders(): readonly string[];
   /** All rules that a configuration may name. */
   readonly rules: readonly Rule[];
-  /** A configuration that holds for all files; absent: for each the nearest one. */
+  /** The path of a configuration file for all files. By default, each file uses the nearest one. */
   readonly configuration?: string;
-  /** Is told of every configuration that was read, and of `undefined` when one is gone. */
+  /** Called with every configuration that is read, and with `undefined` when one has been deleted. */
   onConfiguration?(file: string, read: ConfigurationFile | undefined): void;
 }
 
@@ -27,34 +27,34 @@ export interface Workspace {
   readonly around: Around;
   readonly projects: Projects;
   readonly configurations: Configurations;
-  /** The files below a folder in which findings may stand: Elixir, notebooks, and the manifests of projects. */
+  /** Lists the lintable files below a folder: Elixir, notebooks and project manifests. */
   filesBelow(folder: string, options?: Pick<WalkOptions, 'limit' | 'isCancelled'>): Promise<Walk>;
-  /** What holds for a file; `layered` says what the user asks for beside its configuration. */
+  /** Returns the settings for a file. `layered` applies the user's overrides on top of its configuration. */
   settingsOf(file: string, layered?: Layered): Promise<FileSettings>;
 }
 
 export type Layered = (configuration: Configuration) => Configuration;
 
-/** What holds for a file, whatever its text. */
+/** The settings that apply to a file, independent of its text. */
 export interface FileSettings {
   readonly file: string;
-  /** Of its project; absent for a lone file. */
+  /** The project root; undefined for a file outside any project. */
   readonly root?: string;
   /** Relative to the project, else to the folder that the user has opened or named. */
   readonly path: string;
-  /** What it is linted as; absent: it is not. */
+  /** Whether the file is linted as Elixir or as a manifest; undefined if it is not linted. */
   readonly subject?: Subject;
   readonly configuration?: ConfigurationFile;
-  /** The configuration leaves it out. */
+  /** Whether the configuration excludes the file. */
   readonly isExcluded: boolean;
   readonly rpcWrappers: readonly string[];
-  /** Findings that only the strict profile has are wanted. */
+  /** Whether the strict profile is on. */
   readonly strict: boolean;
-  /** Whether the configuration says that the project runs as a cluster. */
+  /** The configuration's `cluster` setting: whether the project runs as a cluster. */
   readonly cluster: boolean | undefined;
   levelOf(rule: Rule): Level;
   isConfigured(rule: Rule): boolean;
-  /** Differs for two files of one path wherever their settings do. */
+  /** Returns a cache key that changes whenever the file's settings do. */
   identity(): string;
 }
 
@@ -86,7 +86,8 @@ export function createWorkspace(options: WorkspaceOptions): Workspace {
       const read = await (given === undefined ? configurations.nearest(folder) : configurations.named(given));
       const configuration = layered(read?.configuration ?? emptyConfiguration);
       const path = pathWithin(root ?? innermost(folders(), folder) ?? folder, file) ?? nameOf(file);
-      // Globs are relative to their file; without one a project is seen from the outermost one around it, as a fixture in its tests is.
+      // Globs are relative to the configuration file. Without one they are relative to the outermost project, so that a fixture project
+      // counts as part of that project's tests.
       const base = read ? folderOf(read.file) : enclosing && (await projects.outermostOf(enclosing));
       const seen = (base && pathWithin(base, file)) ?? path;
       const subject = subjectOf(path, root !== undefined);

@@ -1,4 +1,4 @@
-/** What functions do together: questions that follow calls through the whole project, down to what is called and up to who calls. */
+/** The project's call graph, built from summaries: callees, callers, and searches for the calls that a call leads to. */
 
 import { type FileFacts, firstFound, firstFrom, functionClauseOf, onceFor } from '../../elixir/facts';
 import type { Call, Capture, Expr } from '../../elixir/ir';
@@ -30,16 +30,16 @@ export const callSitesInFunction = (fn: Summary): readonly CallSite[] => fn.step
 /** Every call that the functions of a module make. */
 export const stepsIn = (code: Code, module: string): readonly Step[] => code.functionsOf(module).flatMap(({ steps }) => steps);
 
-/** What the project answers to a condition. */
+/** The result of checking a `Condition` against the project. */
 export interface Answer {
   readonly holds: boolean;
-  /** Why it holds, or what shows that it does not, and where. */
+  /** `because` explains why the condition holds, `shows` why it does not, and `at` locates the evidence. */
   readonly because?: string;
   readonly shows?: string;
   readonly at?: CallSite;
 }
 
-/** What a call does itself, as far as its library is known. */
+/** Returns the library table's entry for the called function, or undefined if it has none. */
 export function libraryOf(code: Code, { calls, arity }: Asked): LibraryFunction | undefined {
   const named = libraryNames.get(calls);
   if (named) return libraryFunctionOf({ module: named.module, name: named.name, arity }, code.versions);
@@ -48,12 +48,12 @@ export function libraryOf(code: Code, { calls, arity }: Asked): LibraryFunction 
 
 const libraryNames = new Map([...libraryFunctions.keys()].map((full) => [full, splitName(full)]));
 
-/** The calls in a file of which `libraryOf` may know something. */
+/** Returns the calls in a file for which `libraryOf` may have an entry. */
 export const libraryCallsIn = (file: FileSummary): readonly CallSite[] => libraryCalls(file, '');
 
 const libraryCalls = defineCallIndex('calls of libraries', ({ calls }) => (mayHaveRow(calls) ? [''] : []));
 
-/** Functions that a module of the project has from the library that it uses. */
+/** Memo for `findLibrary`, which also resolves the functions that a project module gets by `use` of a cache library. */
 const ofUsers = onceForName<LibraryFunction | undefined>();
 
 function findLibrary(code: Code, calls: string): LibraryFunction | undefined {
@@ -66,10 +66,10 @@ function findLibrary(code: Code, calls: string): LibraryFunction | undefined {
   return used === undefined ? undefined : libraryFunctions.get(`${used}.${name}`);
 }
 
-/** A call as far as a question needs it: the name is enough. */
+/** A `Step` of which only the callee's name is required. */
 type Asked = Pick<Step, 'calls'> & Partial<Step>;
 
-/** The functions of the project that a call runs; of a server that is called by the name of its module the callback. */
+/** Returns the project functions that a call runs. For `GenServer.call(MyServer, …)`, that is the server's callback. */
 export function calleesOf(code: Code, call: Asked): readonly Summary[] {
   step();
   const library = libraryOf(code, call);
@@ -80,11 +80,11 @@ export function calleesOf(code: Code, call: Asked): readonly Summary[] {
 
 const takes = ({ minArity, arity }: Summary, given: number): boolean => minArity <= given && given <= arity;
 
-/** Whether the clause of a callback may take the message of a call: always, but where both begin with different atoms. */
+/** Whether a server callback's clause may match the call's message. True unless their tags differ, and for any other function. */
 const mayTake = (callee: Summary, clause: number, { args = [] }: Asked): boolean =>
   !isServer(callee) || overlap(callee.heads[clause]?.[0], messageOf(callee, args));
 
-/** Whether the clause may be run with these arguments: its head asks for nothing else, and no earlier one asks for just that. */
+/** Whether these arguments may select the clause: its head can match, and no earlier head matches a constant more specifically. */
 export function isClauseFor({ heads }: Summary, clause: number, args: readonly Term[]): boolean {
   const own = heads[clause] ?? [];
   const given = own.map((_, at) => args[at]?.constant);
@@ -100,14 +100,14 @@ const isServer = ({ name, callback }: Summary): boolean => callback !== undefine
 
 const callers = onceForSummary<readonly CallSite[]>();
 
-/** Every call in the project that runs this one: those that are written with the name of its function, or send the message of its clause. */
+/** Returns the callers of the function that contains the site. For a server callback, only those whose message may match its clause. */
 export function callersOf(code: Code, { function: callee, at }: CallSite): readonly CallSite[] {
   const found = callersOfFunction(code, callee);
   const { clause } = stepAt({ function: callee, at });
   return found.filter((caller) => mayTake(callee, clause, stepAt(caller)));
 }
 
-/** Those of them in the same module: for these no other file is read. */
+/** Like `callersOf`, but only within the same module, so no other file is read. */
 export function callersInModule(code: Code, site: CallSite): readonly CallSite[] {
   const { function: fn } = site;
   return callsIn(code, code.filesCalling({ ...fn, isPrivate: true }), fn).filter(
@@ -139,28 +139,28 @@ function callsIn(code: Code, files: readonly FileSummary[], callee: Summary): re
   return found;
 }
 
-/** The calls in a file by the name, without its module, of each function that they may run. */
+/** Indexes a file's calls by the unqualified name of each function that they may run. */
 const callsByName = defineCallIndex('calls by name', ({ calls }) => {
   const name = lastPart(calls);
   const callbacks = callbacksRunBy.get(name);
   return callbacks ? [name, ...callbacks] : [name];
 });
 
-/** Functions that a question looks through, from a call down: real answers are nearer. */
+/** How many calls deep a search goes. Real matches are rarely deeper. */
 export const depth = 3;
 
 const isOneOf = (wanted: ReadonlySet<Doing>, library: LibraryFunction | undefined): boolean =>
   library !== undefined && wanted.has(library.does);
 
-/** The first call of a kind among those that run when a call does, in the same process: itself, or one that it leads to. */
+/** Finds the first matching call that runs in the same process when a call does: the call itself, or one that it leads to. */
 export interface Search {
   (code: Code, at: CallSite, hops?: number): CallSite | undefined;
   readonly word: RegExp;
 }
 
 /**
- * What is found in a function is kept: a search costs as much as the functions that no one has searched. `word` stands in the text of each function that
- * has such a call.
+ * Defines a search for calls that satisfy `is`. Results are memoized per function. `word` is a prefilter: it must match the text of every
+ * function that contains such a call.
  */
 export function searchFor(word: RegExp, is: (code: Code, step: Step, at: CallSite) => boolean): Search {
   const inFunctions = onceForSummary<CallSite | undefined>();
@@ -176,7 +176,7 @@ export function searchFor(word: RegExp, is: (code: Code, step: Step, at: CallSit
     return undefined;
   };
   const inside = (code: Code, fn: Summary, call: Step, hops: number): CallSite | undefined => {
-    // What is near counts first: it is what the call is there for.
+    // Try direct calls before deeper ones: they are more likely the function's purpose.
     for (const within of [0, hops]) {
       for (const [at, each] of fn.steps.entries()) {
         const found = mayTake(fn, each.clause, call) && !runsElsewhere(each) ? search(code, { function: fn, at }, within) : undefined;
@@ -195,36 +195,36 @@ function targetsOf(code: Code, call: Asked): readonly string[] {
   return callback ? (call.args ?? []).flatMap(({ constant }) => (constant === undefined ? [] : `${constant}.${callback}`)) : [call.calls];
 }
 
-/** Whether another process runs the call, counted from `around` functions that are given code. */
+/** Whether the call is in a closure that another process runs. Ignores the outermost `around` entries of `under`. */
 export const runsElsewhere = ({ under }: Step, around = 0): boolean => under.slice(around).some((name) => starting.has(name));
 
 const starting = new Set(functionsWhere(({ does, waits }) => does === 'another process' || (does === 'runs on other nodes' && !waits)));
 
-/** The functions of a file by where their names stand. */
+/** A file's function summaries, by the offset of the function's name. */
 const byName = onceFor((file: FileFacts) => new Map(summaryOf(file).functions.map((fn) => [fn.places.name.start, fn])));
 
 /** The steps of a function in the order of the text. */
 const placesOf = onceFor((fn: Summary) => fn.places.steps.map(({ start }, at) => ({ start, at })).sort((a, b) => a.start - b.start));
 
-/** The function in which an expression stands. */
+/** Returns the summary of the function that contains the expression. */
 export function summaryAround(file: FileFacts, e: Expr): Summary | undefined {
   const def = functionClauseOf(file, e)?.def;
   return def && byName(file).get(def.nameRange.start);
 }
 
-/** A call of the file as a step of its function; undefined where it is none. */
+/** Maps a call in the IR to its step in the function's summary. Undefined if the summary omits the call. */
 export function callSiteOf(file: FileFacts, call: Call | Capture): CallSite | undefined {
   const { start } = call.kind === 'call' ? call.callee : call.range;
   const fn = summaryAround(file, call) ?? summaryOf(file).functions.find(({ name }) => name === '');
   const places = fn ? placesOf(fn) : [];
   const first = firstFrom(places, start, (place) => place.start);
-  // The calls of an expanded wrapper all stand at its name.
+  // All calls of an inlined wrapper share one offset, so tell them apart by name.
   const here = places.slice(first, first + 8).filter((place) => place.start === start);
   const place = here.find(({ at }) => lastPart(fn?.steps[at]?.calls ?? '') === call.name) ?? here[0];
   return fn && place && { function: fn, at: place.at };
 }
 
-/** The calls that stand in an expression of a function and run in its process, in the order of the text. */
+/** Returns the calls inside an expression, in step order, except those that it passes to another process. */
 export function callSitesIn(file: FileFacts, e: Expr): readonly CallSite[] {
   const fn = summaryAround(file, e);
   if (!fn) return [];
@@ -240,27 +240,27 @@ export function callSitesIn(file: FileFacts, e: Expr): readonly CallSite[] {
   return inside.filter((site) => !runsElsewhere(stepAt(site), around));
 }
 
-/** The first call of a kind that runs when a function does. */
+/** Returns the first match of `search` among the function's calls and what they lead to. */
 export function findInFunction(search: Search, code: Code, fn: Summary): CallSite | undefined {
   return firstFound(fn.steps.keys(), (at) => search(code, { function: fn, at }));
 }
 
-/** The first call of a kind that runs when an expression does. */
+/** Returns the first match of `search` among the expression's calls and what they lead to. Direct calls come first. */
 export function findIn(search: Search, code: Code, file: FileFacts, e: Expr, hops?: number): CallSite | undefined {
   const inside = callSitesIn(file, e);
   return firstFound([0, hops], (within) => firstFound(inside, (site) => search(code, site, within)));
 }
 
-/** What runs the call within its function: `catch`, `Task.async`. */
+/** Returns the constructs and higher-order calls that enclose the call in its function, such as `catch` or `Task.async`. */
 export function runnersOf(file: FileFacts, call: Call | Capture): readonly string[] {
   const site = callSiteOf(file, call);
   return site ? stepAt(site).under : [];
 }
 
-/** More functions than these are not looked at: what so many use has no callers that would say something about it. */
+/** The most functions that a walk over callers visits. The callers of code used this widely reveal nothing about it. */
 export const maxFunctions = 50;
 
-/** Whether a function runs what it is given in that way: of a library, or one of the project that hands it on. */
+/** Whether `name` is a library function of kind `what`, or a project function that passes one of its parameters to one. */
 export function runsIn(code: Code, name: string, what: Doing): boolean {
   const library = libraryOf(code, { calls: name });
   if (library) return library.does === what;
@@ -271,14 +271,13 @@ export function runsIn(code: Code, name: string, what: Doing): boolean {
     );
 }
 
-/** Where a call stands. */
 export const placeOf = ({ function: fn, at }: CallSite): Place => ({ path: fn.path, range: fn.places.steps[at] as Range });
 
-/** Whether a search ended at the call itself. */
+/** Whether a call site, such as a search result, is this call of the IR. */
 export const isCall = (site: CallSite, { callee }: Call): boolean =>
   placeOf(site).range.start === callee.start && placeOf(site).range.end === callee.end;
 
-/** Whether a call does one of the things: itself, or through functions that it calls. */
+/** Whether a call has one of the `wanted` effects, directly or through its callees. */
 export function does(code: Code, call: Asked, wanted: ReadonlySet<Doing>, hops = depth): boolean {
   const library = libraryOf(code, call);
   if (isOneOf(wanted, library)) return true;
@@ -300,7 +299,7 @@ export const keyOf = ({ path, module, name, arity }: Summary): string => `${path
 const schemas = onceForSummary<ReadonlySet<string>>();
 const none: ReadonlySet<string> = new Set();
 
-/** The schemas whose rows a function reads or writes: those named where that is done, in it or in the functions that it calls. */
+/** Returns the schemas named in the function, or in its callees, wherever a call has one of the `wanted` effects. */
 export function schemasIn(code: Code, fn: Summary, wanted: ReadonlySet<Doing>, hops = depth): ReadonlySet<string> {
   return schemas(code, fn, `${hops} ${[...wanted].join()}`, () =>
     apart(() => {
@@ -311,7 +310,7 @@ export function schemasIn(code: Code, fn: Summary, wanted: ReadonlySet<Doing>, h
   );
 }
 
-/** The same of a call: of the functions that it runs, and the schemas that they are given if they do so. */
+/** Like `schemasIn`, for a call with a `wanted` effect: the schemas of its callees, and those passed as arguments. */
 export function schemasOf(code: Code, call: Asked, wanted: ReadonlySet<Doing>, hops = depth): ReadonlySet<string> {
   if (hops === 0 || !does(code, call, wanted, hops)) return none;
   const given = schemasNamed(
@@ -321,7 +320,7 @@ export function schemasOf(code: Code, call: Asked, wanted: ReadonlySet<Doing>, h
   return new Set([...given, ...calleesOf(code, call).flatMap((callee) => [...schemasIn(code, callee, wanted, hops - 1)])]);
 }
 
-/** Those of the modules that are schemas. */
+/** Filters module names down to Ecto schemas. */
 export function schemasNamed(code: Code, names: readonly string[]): readonly string[] {
   return names.filter((name) => /^[A-Z]/.test(name) && code.moduleNamed(name)?.schema);
 }

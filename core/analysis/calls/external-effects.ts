@@ -1,10 +1,10 @@
-/** Effects on what is not a part of the cluster: other services, the database, shared files, mail. */
+/** Calls with effects outside the cluster: on other services, the database or mail. */
 
 import { clients, doesAny, splitName, wordsFor } from '../../libraries/functions';
 import type { Step } from '../summaries/summary';
 import { libraryOf, searchFor } from './call-graph';
 
-/** Whether others notice the call. A row that is inserted with `on_conflict` may come twice. */
+/** Whether the call has an external effect. An insert with `on_conflict` does not count, since it is safe to repeat. */
 export const hasEffect = ({ calls, args }: Step): boolean =>
   doesAny(splitName(calls), 'asks another system', 'sends mail', 'inserts rows', 'changes rows') &&
   !('on_conflict' in (args.at(-1)?.options ?? {}));

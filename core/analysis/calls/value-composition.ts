@@ -1,4 +1,4 @@
-/** What a value is built from, as plain data: it can be kept with a file, and followed into the functions of other files. */
+/** Lists the calls, modules, atoms and strings that a value is built from. The result is plain data, so it can be cached per file. */
 
 import { type FileFacts, fullNameOf, functionClauseOf, functionsIn } from '../../elixir/facts';
 import type { Expr } from '../../elixir/ir';
@@ -12,21 +12,24 @@ import { each, everything } from '../values/flow/parts';
 import { depth } from './call-graph';
 
 export interface Makeup {
-  /** As `Module.function`. */
+  /** The called functions, as `Module.function`. */
   readonly calls: readonly string[];
-  /** Modules that are values. */
+  /** Modules that are used as values. */
   readonly modules: readonly string[];
   /** Atoms and keys, without the colon. */
   readonly atoms: readonly string[];
-  /** Keys that it sets to a value of their own, not to one that is looked up in other options. */
+  /** Keys that are set directly, rather than to a lookup such as `opts[:key]`. */
   readonly ownKeys: readonly string[];
   /** The literal parts of strings. */
   readonly texts: readonly string[];
-  /** A part of it is a parameter that no call in the file supplies. */
+  /** Whether part of the value comes from a parameter that no call in the file supplies. */
   readonly isGiven: boolean;
 }
 
-/** Keys and the arguments of any call count too. Of a large value the nearest parts are kept, so that asking for many stays linear. */
+/**
+ * Follows every input of a value, including keys and call arguments. `limit` keeps only the nearest parts of a large value, so the total
+ * cost of many queries stays linear.
+ */
 const ingredients: Flow<never> = {
   limit: 300,
   frames: 0,
@@ -43,7 +46,7 @@ export function argumentsFor(file: FileFacts, e: Expr): readonly Expr[] | undefi
   return localCallsOf(file, def).flatMap((call) => (functionClauseOf(file, call)?.def === def ? [] : (call.args[source.index] ?? [])));
 }
 
-/** Through the variables, attributes, functions and parameters of the file. */
+/** Collects what the values are built from, following variables, attributes, functions and parameters within the file. */
 export function makeupOf(file: FileFacts, values: readonly Expr[]): Makeup {
   const { visits, ends } = traceBack(file, ingredients, each(values, [everything]));
   const parts = [...new Set(visits.map(({ e }) => e))].filter((e) => !parameterAt(file, e));
@@ -85,7 +88,7 @@ const resultsIn = (file: FileFacts): readonly (Makeup & { readonly name: string 
     .filter(({ kind }) => kind === 'def' || kind === 'defdelegate')
     .map((def) => ({ ...makeupOf(file, bodiesOf(def)), name: fullNameOf(def) }));
 
-/** With what the public functions of the project that it calls return. */
+/** Extends a composition with the return values of the public project functions that it calls, transitively. */
 export function acrossFiles(code: Code, makeup: Makeup): Makeup {
   const all = [makeup];
   const seen = new Set<string>();

@@ -1,4 +1,4 @@
-/** Who is counted: whether a comparison decides for a group of nodes, and whether it counts those that are gone. */
+/** Heuristics, mostly on names, for whether a comparison with half of a total is a quorum of nodes, and what it counts. */
 
 import { type FileFacts, moduleOf, parentOf, textOf } from '../../elixir/facts';
 import type { Expr } from '../../elixir/ir';
@@ -15,7 +15,7 @@ const agreeing =
 const cluster = /^(?:nodes?|replicas?|cluster|peers|servers|voters|acceptors)$/;
 const limiting = /^(?:max|min|limit|target)$/;
 
-/** Whether names say that a comparison, or a number, decides for a group of nodes: half of a batch is no quorum. */
+/** Whether the names around a comparison suggest a quorum of nodes rather than, say, half of a batch. */
 export function decidesForNodes(file: FileFacts, comparison: QuorumComparison): boolean {
   const { count, total, through, expr } = comparison;
   const counted = wordsOf(count, ...boundOf(file, count));
@@ -29,7 +29,7 @@ export function decidesForNodes(file: FileFacts, comparison: QuorumComparison): 
   if (asksNodes) return true;
   const isModuleAboutIt = hasWord(moduleOf(file, expr)?.name ?? '', /^(?:quorum|election|consensus|raft|paxos)$/);
   if (!has(counted, agreeing) && !has(counted, voting)) return false;
-  // A helper may call its parameter `n`: then the argument says what is counted.
+  // A helper's parameter may just be named `n`, so also look at the arguments passed to it.
   const totals = [total, ...through.flatMap((name) => (name.kind === 'call' ? name.args : []))];
   return (
     isModuleAboutIt ||
@@ -41,10 +41,10 @@ export function decidesForNodes(file: FileFacts, comparison: QuorumComparison): 
 const countsCluster = (file: FileFacts, total: Expr): boolean =>
   has(wordsOf(total, ...boundOf(file, total)), cluster) || shrinkingSourceOf(file, total) !== undefined;
 
-/** Whether a threshold with this name, computed from this total, is one of votes or of nodes. */
+/** Whether a threshold counts votes or nodes, judging by its name and by the total that it is computed from. */
 export const isAboutVotes = (file: FileFacts, name: string, total: Expr): boolean => hasWord(name, deciding) || countsCluster(file, total);
 
-/** A `cond` that only grades the count: half is one of several bounds, and each gives an atom. */
+/** Whether the comparison is one of several thresholds in a `cond` that only maps the count to an atom. */
 function choosesLabel(file: FileFacts, { expr, count, right }: QuorumComparison): boolean {
   const clause = parentOf(file, expr);
   const scale = clause && parentOf(file, clause);
@@ -57,7 +57,7 @@ function choosesLabel(file: FileFacts, { expr, count, right }: QuorumComparison)
   );
 }
 
-/** `if a > b, do: a, else: b`: the larger or the smaller of the two, not a decision. */
+/** Whether the comparison only picks a minimum or maximum: `if a > b, do: a, else: b`. */
 function picksOne(file: FileFacts, { expr, left, right }: QuorumComparison): boolean {
   const parent = parentOf(file, expr);
   if (parent?.kind !== 'if' || parent.condition !== expr) return false;
@@ -65,7 +65,7 @@ function picksOne(file: FileFacts, { expr, left, right }: QuorumComparison): boo
   return [left, right].every((side) => picked.includes(textOf(file, side.range)));
 }
 
-/** What a variable was bound to: its words count as evidence too. */
+/** Returns the expression that a variable was bound to, so that its names count as evidence too. */
 function boundOf(file: FileFacts, e: Expr): readonly Expr[] {
   const definition = definitionOf(file, e, 1);
   return definition === e || definition.kind === 'case' || definition.kind === 'block' ? [] : [definition];
@@ -79,7 +79,7 @@ function has(words: ReadonlySet<string>, pattern: RegExp): boolean {
 const absent =
   /^(?:refus.*|reject.*|den(?:y|ied|ials?)|fail.*|lost|down|dead|nacks?|nays?|errors?|missing|missed|unreach.*|absent|against|suspect.*|timeouts?|bad|unavailable|offline|no)$/;
 
-/** Whether the count is of those that are gone or refuse: half of them is enough to block. */
+/** Whether the count is of missing or refusing members. Exactly half of them is enough to block a majority. */
 export function countsAbsent(comparison: QuorumComparison): boolean {
   return has(wordsOf(comparison.count), absent);
 }

@@ -2,18 +2,20 @@
 import type { Binary, Expr } from '../../elixir/ir';
 
 /**
- * How many it takes: `half` where half of an even number, or less, is enough; `majority`; `over` where a majority is not enough for some
- * number.
+ * The count that a threshold requires:
+ * - `half`: less than a majority is enough for some cluster size.
+ * - `majority`: exactly a majority.
+ * - `over`: a majority is not enough for some cluster size.
  */
 export type Need = 'half' | 'majority' | 'over';
 
-/** An expression whose value grows as half of a number does: `div(n, 2)`, `n / 2`, `div(n, 2) + 1`. */
+/** An expression that is about half of some total: `div(n, 2)`, `n / 2`, `div(n, 2) + 1`. */
 export interface HalfBased {
-  /** The number of which it is half, as written. */
+  /** The expression that is halved. */
   readonly total: Expr;
-  /** What a count must reach to be no less than it; two where `others` of `div(others + 1, 2)` may be the others or all. */
+  /** One requirement per interpretation of the total. `div(n + 1, 2)` has two, since the cluster size may be `n` or `n + 1`. */
   readonly needs: readonly Need[];
-  /** The expression that halves, where names have been followed to it. */
+  /** The arithmetic expression that does the halving, after following names to their definitions. */
   readonly bound: Expr;
   /** The names that were followed, outermost first. */
   readonly through: readonly Expr[];
@@ -26,6 +28,6 @@ export type Sides = Pick<Binary, 'operator' | 'operatorRange' | 'left' | 'right'
 export interface QuorumComparison extends HalfBased, Sides {
   readonly expr: Expr;
   readonly count: Expr;
-  /** It holds where there are too few. */
+  /** Whether the comparison is true when the count is too low, as in `votes < quorum`. */
   readonly refuses: boolean;
 }

@@ -14,7 +14,7 @@ import { isAboutVotes } from './counted-nodes';
 import type { HalfBased, Need, QuorumComparison, Sides } from './quorum-comparison';
 import { countsNodesWithoutSelf } from './visible-nodes';
 
-/** A change of a comparison, to know what it would ask for. */
+/** A hypothetical edit to a comparison, for checking what it would then require. */
 export interface Change {
   readonly operator?: string;
   /** Added to the value of `bound`. */
@@ -37,19 +37,19 @@ const halving: ReadonlySet<string> = new Set([
 /** How many names are followed to one definition. */
 const hopLimit = 6;
 
-/** The sizes that are tried: common clusters, and large ones that tell a half from a third. */
+/** The cluster sizes at which a threshold is evaluated: common ones, and large ones that distinguish a half from a third. */
 const sizes = [2, 3, 4, 5, 6, 7, 8, 9, 40, 41];
 
-/** What is tracked while arithmetic is read. */
+/** The state of `compile` for one arithmetic expression. */
 interface Reading {
   readonly file: FileFacts;
-  /** What the arithmetic is about: the values that are not computed here. */
+  /** The unknowns of the formula: operands that are not arithmetic themselves. */
   readonly leaves: Expr[];
   readonly through: Expr[];
-  /** Sums are one count, not arithmetic. */
+  /** Whether a sum such as `acks + 1` is treated as a single unknown. */
   readonly sumsAreCounts: boolean;
   readonly shifted?: { readonly at: Expr; readonly by: number };
-  /** What is added to the leaf: with `others + 1` the total may be that sum. */
+  /** The constant added to an unknown: 1 in `others + 1`, where the real total may be that sum. */
   offset: number;
   scaled: boolean;
   bound?: Expr;
@@ -60,7 +60,7 @@ export const quorumComparisonsIn = onceFor((file: FileFacts): readonly QuorumCom
   file.exprs.some(halves) ? collect(file.exprs, (e) => (sidesOf(e) && comparisonOf(file, e)) ?? []) : [],
 );
 
-/** Whether something is halved or doubled here: without that nothing in the file is compared with a half. */
+/** Whether the expression may halve or double something. A cheap prefilter for files with quorum comparisons. */
 function halves(e: Expr): boolean {
   if (e.kind === 'float') return e.value === 0.5;
   if (e.kind === 'call') return /^(?:(?:floor_|ceil_)?div|bsr|[/*]|>>>)$/.test(e.name);
@@ -80,7 +80,7 @@ export function oppositeAtEquality({ operator }: QuorumComparison): string | und
   return { '>=': '>', '>': '>=', '<=': '<', '<': '<=' }[operator];
 }
 
-/** The comparison as a quorum's, or undefined where it is none. */
+/** Interprets `e` as a quorum comparison, optionally with `change` applied to it. Undefined if it is not one. */
 export function comparisonOf(file: FileFacts, e: Expr, change: Change = {}, bound?: Expr): QuorumComparison | undefined {
   const sides = sidesOf(e);
   if (!sides) return undefined;
@@ -116,13 +116,13 @@ function sidesOf(e: Expr): Sides | undefined {
   return left && right && { operator: e.name, operatorRange: { start: e.callee.end - e.name.length, end: e.callee.end }, left, right };
 }
 
-/** A number, or a name for a fraction: `@quorum_ratio`. A named whole number is a size. */
+/** Returns the value of a number literal or a float attribute such as `@quorum_ratio`. An integer attribute is a size, not a factor. */
 function factorOf(file: FileFacts, e: Expr): number | undefined {
   const value = e.kind === 'attribute' ? definitionOf(file, e) : e;
   return isNumber(value) && (value === e || value.kind === 'float') ? value.value : undefined;
 }
 
-/** The value as something near half of a total, or undefined where it is not: as the number that a count has to reach. */
+/** Interprets `e` as the threshold in `count >= e`. Undefined unless it is about half of some total. */
 export function halfBased(file: FileFacts, e: Expr): HalfBased | undefined {
   const state = reading(file, [], false);
   const value = compile(state, e);
@@ -136,7 +136,7 @@ function reading(file: FileFacts, leaves: Expr[], sumsAreCounts: boolean, shifte
   return { file, leaves, through: [], sumsAreCounts, offset: 0, scaled: false, ...(shifted && { shifted }) };
 }
 
-/** Tries all sizes: how many it takes for each. */
+/** Classifies a comparison by evaluating it at each sample size, or at the actual total if that is a constant. */
 function needsOf(
   file: FileFacts,
   total: Expr,
@@ -159,7 +159,7 @@ function needsOf(
   return needs.length > 0 ? { needs, refuses } : undefined;
 }
 
-/** What to add to the value to have the size, as far as it is known: both nothing and the number that is written there may be right. */
+/** Returns the possible differences between the cluster size and `total`: 0, the offset in the source, or both if it is ambiguous. */
 function sizesAdded(file: FileFacts, total: Expr, offset: number): readonly number[] {
   if (offset === 0) return [0];
   return offset === 1 && countsNodesWithoutSelf(file, total) ? [1] : [0, offset];
@@ -173,8 +173,8 @@ function needFor(surplus: readonly number[]): Need | undefined {
 }
 
 /**
- * How far the count from which on a condition holds, or, where it refuses, no longer does, is above a majority. Undefined where that is not near
- * it: only there a quorum can be, and a number in the source may be as large as it likes.
+ * Finds the count at which `holds` flips, as its distance from a majority (-2 to 1). Undefined outside that range, where it is no quorum.
+ * The search must be bounded, since a number in the source can be arbitrarily large.
  */
 function thresholdNear(
   majority: number,
@@ -192,7 +192,7 @@ function compare(operator: string, count: number, total: number, countIsLeft: bo
   return operator.startsWith('>') ? left > right : operator.startsWith('<') && left < right;
 }
 
-/** Reads arithmetic; what is none becomes a leaf. */
+/** Compiles arithmetic to a function of its unknowns. Anything that is not arithmetic becomes an unknown. */
 function compile(state: Reading, e: Expr): Evaluate {
   const evaluate = operation(state, e);
   if (state.shifted?.at !== e) return evaluate;
@@ -211,7 +211,7 @@ function operation(state: Reading, e: Expr): Evaluate {
       state.bound ??= outermost(state, e);
     }
     const [a, b] = parts.operands.map((operand, i) =>
-      // What is halved is a size, also where it is a literal.
+      // The dividend is the cluster size, so it is an unknown even if it is a literal.
       i === 0 && parts.halves && isNumber(operand) ? leaf(state, operand) : compile(state, operand),
     );
     if (parts.sum) state.offset ||= offsetOf(state, parts);
@@ -223,12 +223,12 @@ function operation(state: Reading, e: Expr): Evaluate {
   return compile(state, next);
 }
 
-/** A sum that is one count: on the side of what is counted, and where two counts are added. */
+/** Whether a sum is treated as one unknown: always on the count's side, and otherwise if no operand is a literal or a division. */
 function isCount(state: Reading, { sum, operands }: Parts): boolean {
   return sum && (state.sumsAreCounts || !operands.some((operand) => isNumber(operand) || partsOf(operand)?.halves));
 }
 
-/** The sum in which `div(n, 2)` of `div(n, 2) + 1` stands. */
+/** Returns the outermost arithmetic around `e`: `div(n, 2) + 1` for its `div(n, 2)`. */
 function outermost(state: Reading, e: Expr): Expr {
   const parent = parentOf(state.file, e);
   return parent && partsOf(parent) ? outermost(state, parent) : e;
@@ -280,7 +280,10 @@ function passedOn(e: Expr): Expr | undefined {
   return e.name !== 'max' ? undefined : isOne(first) ? second : isOne(second) ? first : undefined;
 }
 
-/** What a name stands for: as `definitionOf`, also a field that is set once, and the parameter of a private function that is called once. */
+/**
+ * Follows a name one step, like `definitionOf`. Also follows a field that is set once, and a parameter of a private function with one
+ * caller.
+ */
 function nextDefinition(file: FileFacts, e: Expr): Expr | undefined {
   const definition = passedOn(e) ?? definitionOf(file, e, 1);
   if (definition !== e) return definition;
@@ -293,12 +296,12 @@ function nextDefinition(file: FileFacts, e: Expr): Expr | undefined {
   return call && call.args.length === source.clause.def.arity ? call.args[source.index] : undefined;
 }
 
-/** Whether a name is that of the number that a decision needs: `quorum`, `majority`, `write_quorum_size`. */
+/** Matches names such as `quorum`, `majority` and `write_quorum_size`. */
 export function namesQuorum(name: string): boolean {
   return /(?:^|_)(?:quorum|majority)(?:_size)?$/.test(name);
 }
 
-/** `votes_needed`, `required_acks`, `threshold`: a quorum only where it is about votes or nodes. */
+/** Matches names such as `votes_needed`, `required_acks` and `threshold`, which are quorums only if they count votes or nodes. */
 const namesThreshold = (name: string): boolean =>
   /(?:^|_)(?:quorum|majority|threshold|needed|required|min_(?:acks|votes))(?:_|$)/.test(name);
 
@@ -306,14 +309,13 @@ const namesThreshold = (name: string): boolean =>
 export interface NamedValue {
   readonly name: string;
   readonly value: Expr;
-  /** Reads of the name within the file, as far as they are seen. */
+  /** Returns the known reads of the name in the file. */
   uses(): readonly Expr[];
 }
 
-/** A half-based value that is called a quorum. */
+/** A value of about half a total, whose name suggests a quorum. */
 export interface NamedQuorum extends HalfBased, NamedValue {}
 
-/** Every half-based value of the file that is called a quorum. */
 export const namedQuorumsIn = onceFor((file: FileFacts): readonly NamedQuorum[] =>
   namedValuesIn(file, (name) => namesQuorum(name) || namesThreshold(name)).flatMap((named) => {
     const half = partsOf(passedOn(named.value) ?? named.value) && halfBased(file, named.value);
@@ -321,7 +323,7 @@ export const namedQuorumsIn = onceFor((file: FileFacts): readonly NamedQuorum[] 
   }),
 );
 
-/** Every value of the file whose name is one of those asked for. */
+/** Returns every named value in the file whose name satisfies `isAsked`. */
 export function namedValuesIn(file: FileFacts, isAsked: (name: string) => boolean): readonly NamedValue[] {
   const found: NamedValue[] = [];
   const add = (name: string, value: Expr, uses: () => readonly Expr[]): void => {
@@ -354,22 +356,22 @@ const readsIn = onceFor((file: FileFacts) =>
   groupBy(file.exprs, (e) => (e.kind === 'attribute' || e.kind === 'field') && `${e.kind} ${e.name}`),
 );
 
-/** Parts of identifiers of which one stands in every file that decides for nodes: triggers. */
+/** Trigger: every file with a quorum decision has an identifier that contains one of these. */
 export const quorumParts: readonly string[] = (
   'quorum majorit vote ballot elect consensus acks acked ack_ _ack confirm approv grant promise raft paxos leader cluster members member_ ' +
   'node servers server_ peers peer_ replica participant instances acceptor'
 ).split(' ');
 
-/** Half of something, as every quorum is written: triggers. */
+/** Trigger: matches the ways to write a half, such as `div`, `/ 2`, `0.5` or `2 *`. */
 export const halfPattern =
   /(?<![</])(?:\b|_)div\b|\bbsr\b|Kernel\.[/*]|\/\s*2\b(?<![&`-][\w.?!]{1,80}\/2)|>>>|(?<![-\w])0\.5\b|\b(?:2|100)\s*\*|\*\s*(?:2|100)\b/;
 
-/** Whether every reading of it needs that much. */
+/** Whether every interpretation of the threshold has this requirement. */
 export function needsOnly(half: HalfBased, need: Need): boolean {
   return half.needs.every((n) => n === need);
 }
 
-/** Whether the value is a whole number that ` + 1` behind it makes the next one. */
+/** Whether `e` is integer arithmetic to which an edit can append ` + 1` without parentheses. */
 export function isWhole(e: Expr): boolean {
   if (e.kind === 'binary')
     return (e.operator === '+' || e.operator === '-') && [e.left, e.right].every((side) => isNumber(side) || isWhole(side));
@@ -378,13 +380,13 @@ export function isWhole(e: Expr): boolean {
 
 export const isOperand = (of: Expr | undefined): boolean => of?.kind === 'binary' || (of?.kind === 'call' && /^\W/.test(of.name));
 
-/** How a message names a number: as it is written, in backticks, where that is short and has none itself. */
+/** Formats an expression for a message: its source in backticks if that is short and simple, or else "the" and `otherwise`. */
 export function shortName(file: FileFacts, e: Expr, otherwise: string): string {
   const text = textOf(file, e.range);
   return text.length <= 40 && !/[\n`]/.test(text) ? `\`${text}\`` : `the ${otherwise}`;
 }
 
-/** Whether nothing but this comparison uses the number with which it compares. */
+/** Whether only this comparison uses its threshold. */
 export function boundIsUsedOnce(file: FileFacts, { bound, through }: QuorumComparison): boolean {
   if (quorumComparisonsIn(file).filter((other) => other.bound === bound).length !== 1) return false;
   return through.every((name) => {
@@ -395,7 +397,7 @@ export function boundIsUsedOnce(file: FileFacts, { bound, through }: QuorumCompa
   });
 }
 
-/** The expression that stands for the total where it is the parameter of a function that was followed: what that call passes. */
+/** Returns the total, or the argument passed for it if it is a parameter of a helper that was followed. */
 export function actualTotal(file: FileFacts, { total, through }: HalfBased): Expr {
   const source = parameterBehind(file, total);
   if (!source) return total;

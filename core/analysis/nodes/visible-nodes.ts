@@ -1,4 +1,4 @@
-/** Counts and lists of nodes: of those that are visible now, or written down. */
+/** Recognises lists and counts of nodes, and whether they come from the currently connected nodes or from a fixed list. */
 
 import { type FileFacts, firstFound, functionClauseOf, onceFor, parentOf } from '../../elixir/facts';
 import { arrowValuesOf, type Call, calledName, children, type Expr } from '../../elixir/ir';
@@ -16,27 +16,27 @@ import { counting, settings, transparent } from '../values/known-functions';
 import { allOrigins, mayComeFrom, type Origin, originsOf } from '../values/origins';
 import { namesTag } from '../values/pattern-matching';
 
-/** Whether the value is certainly the number of nodes that `Node.list` names: without this one. */
+/** Whether the value is certainly the length of `Node.list`, which excludes the local node. */
 export function countsNodesWithoutSelf(file: FileFacts, e: Expr): boolean {
   const isOthers = (o: Origin) => o.kind === 'nodes' && o.counted && !o.self && doesAny(o.at, 'lists nodes');
   return allOrigins(originsOf(file, e), isOthers);
 }
 
-/** The origins of a number that is certainly a count of the nodes, or processes on nodes, that are visible now; none for any other. */
+/** Returns the origins of `e` if it is certainly a count of the currently visible nodes, or of processes on them. Otherwise empty. */
 export function visibleNodesOf(file: FileFacts, e: Expr): readonly Extract<Origin, { readonly kind: 'nodes' }>[] {
   const origins = originsOf(file, e);
   return allOrigins(origins, (o) => o.kind === 'nodes' && o.counted) ? origins.filter((o) => o.kind === 'nodes') : [];
 }
 
-/** The call that names the visible nodes from which a list is made, also element by element: `for n <- [node() | Node.list()], do: {:kv, n}`. */
+/** Returns the call that lists the visible nodes from which `list` is built: `for n <- [node() | Node.list()], do: {:kv, n}`. */
 export function visibleNodesBehind(file: FileFacts, list: Expr): Call | undefined {
-  // What other nodes answer is theirs, whoever was asked.
+  // Stop at remote calls: their replies are not derived from the list of nodes that were called.
   const isRemote = (e: Expr) => e.kind === 'call' && (libraryFunctionOf(e)?.waits || doesAny(e, 'runs on other nodes'));
   const origins = ingredientsOf(file, list, isRemote).flatMap((e) => originsOf(file, e));
   return origins.flatMap((o) => (o.kind === 'nodes' && !o.counted && doesAny(o.at, 'lists nodes') ? o.at : []))[0];
 }
 
-/** What makes a list of nodes, or their number, shrink in a partition: `Node.list/0`, a ping that filters them, or their removal on `:nodedown`. */
+/** A flow to the reasons why a node list or count shrinks in a partition: `Node.list/0`, a filter by ping, or removal on `:nodedown`. */
 export const shrinking = {
   from(file, e, path) {
     if (path.length > 0) return undefined;
@@ -59,7 +59,10 @@ type Shrinkage = 'listed' | 'probed' | 'removed';
 
 const sizes = defineFlow<Shrinkage | 'configured'>('shrinking nodes', shrinking);
 
-/** The nearest such source. A function of another module that also reads a setting lists the nodes only as a fallback. */
+/**
+ * Returns the nearest reason why `total` shrinks. Ignores a node listing in another file if the value may also come from a setting, since
+ * the listing is then only a fallback.
+ */
 export function shrinkageOf(file: FileFacts, total: Expr, code?: Code) {
   const { sources } = sizes.into(file, total, code);
   const isConfigured = sources.some(({ found }) => found === 'configured');
@@ -77,12 +80,12 @@ const wholeSizes = defineFlow<Shrinkage | 'configured'>('all shrinking nodes', {
 export const countsPickedNodes = (file: FileFacts, total: Expr, code?: Code): boolean =>
   wholeSizes.into(file, total, code).sources.every(({ found }) => found === 'configured');
 
-/** `shrinkageOf` within the file. */
+/** Returns the source expression of `shrinkageOf`, looking only within the file. */
 export const shrinkingSourceOf = (file: FileFacts, total: Expr): Expr | undefined => sourceOf(total, file);
 
 const sourceOf = onceFor((total: Expr, file: FileFacts) => shrinkageOf(file, total)?.expr);
 
-/** What `init/1` looks up and keeps in the state does not shrink afterwards. */
+/** Whether `e` is computed in `init/1` and stored in the state, so it does not shrink afterwards. */
 const isSnapshot = (file: FileFacts, e: Expr): boolean =>
   functionClauseOf(file, e)?.def.name === 'init' &&
   /^(?:pair|tuple)$/.test(parentOf(file, e)?.kind ?? '') &&
@@ -93,14 +96,14 @@ const isLivenessTest = (e: Expr): boolean => /^(?:Node\.(?:ping|connect|list)|:n
 export const isRemoval = (e: Expr): boolean =>
   /^(?:List|MapSet|Map)\.delete$|^Enum\.reject$/.test(calledName(e)) || (e.kind === 'binary' && e.operator === '--');
 
-/** Whether `e` stands in a clause for one of the messages, or in a function of the file that such a clause leads to. */
+/** Whether `e` is in a clause that matches one of the message tags, or in a function of the file that such a clause leads to. */
 export function runsOnMessage(file: FileFacts, e: Expr, ...tags: readonly string[]): boolean {
   const handles = (site: Expr) =>
     functionClauseOf(file, site)?.clause.patterns.some((pattern) => tags.some((tag) => namesTag(pattern, tag)));
   return someWay(e, { ...inFile(file), stopAt: (site) => handles(site) || undefined }).answer === 'yes';
 }
 
-/** The operands whose size, or number, that of `e` follows; undefined where the solver knows them. */
+/** Returns the operands that determine the size or count of `e`. Undefined leaves the step to the solver's defaults. */
 function sizedBy(e: Expr): readonly Expr[] | undefined {
   // A literal adds a fixed number; anything else may add the configured members.
   const variablePart = (parts: readonly Expr[]): readonly Expr[] => {

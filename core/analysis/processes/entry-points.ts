@@ -1,4 +1,4 @@
-/** Which processes run a call: the callbacks that lead to it, through the whole project. */
+/** Finds which processes run a call, by following its callers up to callbacks and tasks across the project. */
 
 import { type FileFacts, type ModuleDef, moduleOf, ownCallsTo } from '../../elixir/facts';
 import { type Call, type Capture, type Expr, isAtom } from '../../elixir/ir';
@@ -11,9 +11,14 @@ import { isBeside } from '../sources/file-role';
 import { type Code, codeAround, onceForSummary } from '../summaries/project-code';
 import type { Summary } from '../summaries/summary';
 
-/** Where a process enters the code of the project on its way to a call. */
+/** A place where a process starts to run project code that leads to a call. */
 export interface Entry {
-  /** `callback`: of `function.behaviour`. `task`: started in `function`. `uncalled`: nothing calls `function`. `unknown`: too many functions lead there. */
+  /**
+   * - `callback`: `function` is a callback of its `behaviour`.
+   * - `task`: `function` spawns the process.
+   * - `uncalled`: nothing calls `function`.
+   * - `unknown`: the search reached its limit.
+   */
   readonly kind: 'callback' | 'task' | 'uncalled' | 'unknown';
   readonly function: Summary;
   /** The calls from `function` down to the function that was asked about. */
@@ -22,14 +27,14 @@ export interface Entry {
 
 const known = onceForSummary<readonly Entry[]>();
 
-/** The nearest first. */
+/** Returns the entry points that lead to a call, nearest first. */
 export function entriesOf(code: Code, site: CallSite | undefined): readonly Entry[] {
   if (!site) return [];
   if (runsElsewhere(stepAt(site))) return [{ kind: 'task', function: site.function, through: [] }];
   return entriesOfFunction(code, site.function);
 }
 
-/** Whether the call stands in a function that is handed to another process. */
+/** Whether the call is in a closure that is passed to another process. */
 export function isInTask(file: FileFacts, call: Call | Capture): boolean {
   const site = callSiteOf(file, call);
   return site !== undefined && runsElsewhere(stepAt(site));
@@ -55,14 +60,14 @@ const behaviourOf = ({ behaviour = '' }: Summary) => knownBehaviours.get(behavio
 
 export const takesRequest = (fn: Summary): boolean => behaviourOf(fn)?.per === 'request';
 
-/** What the process ends with: `request`, `LiveView`, `connection`, `job`. Undefined for one that may stay. */
+/** Returns the unit that the process lives for: `request`, `LiveView`, `connection` or `job`. Undefined if it may be long-lived. */
 export function lifetimeOf({ kind, function: fn }: Entry): string | undefined {
   const per = kind === 'callback' ? behaviourOf(fn)?.per : undefined;
-  // `init` prepares the options for all requests.
+  // A plug's `init/1` does not run per request: it prepares the options for all of them.
   return per === 'pool' || (per === 'request' && fn.callback?.endsWith('.init/1')) ? undefined : per;
 }
 
-/** Whether it is seen that several processes run the call at once. */
+/** Whether several processes are known to run the call concurrently. */
 export const isRunByMany = (code: Code, file: FileFacts, call: Call): boolean =>
   entriesOf(code, callSiteOf(file, call)).some((entry) => lifetimeOf(entry) !== undefined || behaviourOf(entry.function)?.per === 'pool');
 
@@ -89,19 +94,19 @@ export function isRunByHand(code: Code, { path, module }: Summary): boolean {
 const escriptsIn = (file: FileFacts): readonly string[] =>
   file.exprs.flatMap((e) => (e.kind === 'pair' && isAtom(e.key, 'main_module') && e.value.kind === 'alias' ? e.value.name : []));
 
-/** Whether its names say that a person runs the code, once: a task of Mix, a migration of data. */
+/** Whether the module or function name suggests code that is run once, manually: a Mix task or a data migration. */
 export function isOneOff(file: FileFacts, e: Expr): boolean {
   const fn = summaryAround(file, e);
   return fn !== undefined && /^Mix\.|[Mm]igrat/.test(`${fn.module}.${fn.name}`);
 }
 
 export interface Waiter extends Place {
-  /** `process`: a callback runs the call, and all that is in the mailbox waits too. `request`: one of HTTP. */
+  /** `process`: a server callback blocks, and with it the whole mailbox. `request`: an HTTP request blocks. */
   readonly kind: 'process' | 'request';
   readonly callback: string;
 }
 
-/** Who hangs while a call waits, where that can be seen. */
+/** Returns the server callback or request handler that blocks while the call waits, if one is known. */
 export function waiterOf(code: Code, file: FileFacts, call: Call): Waiter | undefined {
   for (const { function: fn } of entriesOf(code, callSiteOf(file, call)).filter(({ kind }) => kind === 'callback')) {
     const kind = takesRequest(fn) ? 'request' : behaviourOf(fn)?.isProcess ? 'process' : undefined;
@@ -110,11 +115,11 @@ export function waiterOf(code: Code, file: FileFacts, call: Call): Waiter | unde
   return undefined;
 }
 
-/** Whether it may be a callback of a behaviour that is not known: then nothing tells how many processes run it. */
+/** Whether `e` is in a public function of a module with an unknown behaviour, so any number of processes may run it. */
 export const mayBeCallback = (file: FileFacts, e: Expr): boolean =>
   summaryAround(file, e)?.isPrivate === false && moduleOf(file, e)?.behaviours.some((name) => !knownBehaviours.has(name)) === true;
 
-/** Where the process of the module begins to trap exits. */
+/** Returns the module's `Process.flag(:trap_exit, true)` call. */
 export const exitTrapOf = (file: FileFacts, module: ModuleDef): Call | undefined =>
   ownCallsTo(file, ['Process.flag/2', ':erlang.process_flag/2'], module).find(
     ({ args }) => isAtom(args[0], 'trap_exit') && isAtom(args[1], 'true'),

@@ -1,4 +1,4 @@
-/** How many processes run the callbacks of a module, by the name that it takes and by where it is started. */
+/** Infers how many processes run a module's callbacks, from the name that it registers and from where it is started. */
 
 import { ancestorsOf, callsIn, collect, type FileFacts, moduleOf, parentOf } from '../../elixir/facts';
 import { type Call, descendants, type Expr, isAtom } from '../../elixir/ir';
@@ -13,13 +13,13 @@ import { mayComeFrom } from '../values/origins';
 import { usualName } from '../values/process-state';
 
 export interface Instances {
-  /** There is one in the `cluster`, or one on each `node`. With `some nodes` the code does not show which of them have one. */
+  /** The scope that has one instance. `some nodes` means that the code does not show which nodes run one. */
   readonly per: 'cluster' | 'node' | 'some nodes';
-  /** One for each key: its name has a variable part. */
+  /** Whether there is one instance per key, because the registered name has a variable part. */
   readonly isKeyed: boolean;
 }
 
-/** Undefined where the project does not show it. */
+/** Returns how many instances of the module's process run, or undefined if the code does not show it. */
 export function instancesOf(code: Code, module: string, hops = 2): Instances | undefined {
   const taken = code.gatherAt(module, namesIn).find((each) => each.module === module)?.data;
   const named = taken && taken.per !== 'some nodes' ? taken : (addressed(code, module) ?? taken);
@@ -33,14 +33,14 @@ export function instancesOf(code: Code, module: string, hops = 2): Instances | u
   const isRoot = code.moduleNamed(start.within)?.behaviours.includes('Application');
   const above = isRoot ? oneOnEachNode : hops > 0 ? instancesOf(code, start.within, hops - 1) : undefined;
   if (!above || above.isKeyed) return named;
-  // A name that is handed in may be one of the cluster.
+  // The name could not be resolved (it may be passed in), so it may be cluster-wide.
   if (named) return { per: above.per === 'cluster' ? 'cluster' : 'some nodes', isKeyed: false };
   return above.per === 'node' && !isEverywhere ? { ...above, per: 'some nodes' } : above;
 }
 
 const oneOnEachNode: Instances = { per: 'node', isKeyed: false };
 
-/** Its own functions call it by the name of the module. */
+/** Infers one instance per node if the module calls `GenServer.call(__MODULE__, …)` or the equivalent cast. */
 const addressed = (code: Code, module: string): Instances | undefined =>
   stepsIn(code, module).some(({ calls, args }) => /^GenServer\.(?:call|cast)$/.test(calls) && args[0]?.constant === module)
     ? oneOnEachNode
@@ -84,13 +84,16 @@ function instancesUnder(file: FileFacts, key: Expr, per: Instances['per']): Inst
 interface Start {
   readonly module: string;
   readonly within: string;
-  /** `listed`: in a list that is written out. `dynamic`: in any other way, which may happen many times. */
+  /**
+   * `singleton`: under a cluster singleton. `listed`: in a literal list. `conditional`: in a list that depends on a branch. `dynamic`: any
+   * other way, possibly many times.
+   */
   readonly how: 'singleton' | 'listed' | 'conditional' | 'dynamic';
 }
 
 export const onOneNode = [...singletons, ...modulesThat('starts child').filter(takesOver)];
 
-/** Where a module is named as a child may be: `Poller`, `{Poller, options}`. */
+/** Finds the places where a module appears as a possible child spec: `Poller`, `{Poller, options}`. */
 const startsIn = (file: FileFacts): readonly Start[] =>
   collect(file.exprs, (e): readonly Start[] => {
     const within = e.kind === 'alias' ? moduleOf(file, e)?.name : undefined;
@@ -104,7 +107,7 @@ const startsIn = (file: FileFacts): readonly Start[] =>
     const start = (how: Start['how']) => [{ module: e.name, within, how }];
     if (above.some((at) => onOneNode.includes(starterOf(at) || ''))) return start('singleton');
     if (around.kind !== 'list' || above.some(({ kind }) => kind === 'for' || kind === 'fn')) return start('dynamic');
-    // A list that a function returns is mostly chosen by its clauses.
+    // A list that a function returns directly is usually one of several, selected by the function's clauses.
     const isChosen = above.some(({ kind }) => /^(?:if|case|cond)$/.test(kind)) || !above.some(({ kind }) => /^(?:match|call)$/.test(kind));
     return start(isChosen ? 'conditional' : 'listed');
   });

@@ -9,7 +9,7 @@ import type { Summary } from '../summaries/summary';
 
 const known = onceInCode<string, boolean>();
 
-/** Whether a call, a callback or a name in the project leads to the function. */
+/** Whether the function may be reachable from a callback, a module body or a reference by name. True if unknown. */
 export const isRun = (code: Code, fn: Summary): boolean => known(code, keyOf(fn), () => apart(() => findsWay(code, fn)));
 
 function findsWay(code: Code, fn: Summary): boolean {
@@ -21,17 +21,17 @@ function findsWay(code: Code, fn: Summary): boolean {
   return answer !== 'no';
 }
 
-/** Whether something else than a call that is written runs the function: a library, or code that has its name as a value. */
+/** Whether the function may run without an explicit call: from a library, or through its name used as a value. */
 function isEntered(code: Code, { module, name, callback, behaviour }: Summary): boolean {
   // An application needs no `use Application`: its `mix.exs` names it.
   if (name === 'start' && code.filesWith(['use Mix.Project', `mod: {${module},`]).length > 0) return true;
   if (code.functionsOf(module).some(({ steps }) => steps.some(({ calls }) => libraryFunctions.get(calls)?.does === 'prepares a command')))
     return true;
-  // What takes requests needs no `@behaviour`.
+  // A plug's `call` is a callback even without `@behaviour`.
   const isCallback = callback !== undefined || (name === 'call' && behaviour !== undefined);
   const mayBeCallback = isCallback || startedWith.has(name) || code.moduleNamed(module)?.hasUnknownCallbacks === true;
   return mayBeCallback ? code.isNamedElsewhere(module) : code.isNamedAsValue(module, name);
 }
 
-/** What a supervisor calls of a child that is only named: `children = [App.Counter]`. */
+/** The functions that a supervisor calls on a child given by its module name: `children = [App.Counter]`. */
 const startedWith: ReadonlySet<string> = new Set(['start_link', 'child_spec']);

@@ -1,4 +1,4 @@
-/** Messages that a process takes. */
+/** Checks which messages a module has clauses for. */
 
 import { exprsIn, type FileFacts, type ModuleDef, onceFor } from '../../elixir/facts';
 import { knownBehaviours, wordsFor } from '../../libraries/functions';
@@ -6,7 +6,7 @@ import type { Code } from '../summaries/project-code';
 import type { ModuleSummary } from '../summaries/summary';
 import { isTuple, shapeOfPattern } from '../values/pattern-matching';
 
-/** Whether any clause of the module, of `handle_info` or another function or a `receive`, takes a tuple of this tag and size. */
+/** Whether any clause in the module, of a function, `case` or `receive`, matches a tuple of this tag and size. */
 export function takesMessage(file: FileFacts, module: ModuleDef, tag: string, size: number): boolean {
   return tuplesTaken(module, file).some((shape) => shape[0] === tag && shape.length === size);
 }
@@ -15,7 +15,7 @@ const tuplesTaken = onceFor((module: ModuleDef, file: FileFacts) =>
   exprsIn(file, module).flatMap((e) => (e.kind === 'clause' ? e.patterns.map((pattern) => shapeOfPattern(pattern)).filter(isTuple) : [])),
 );
 
-/** Libraries with known behaviours, by the first part of their names: their `use` brings no clauses of the project's own. */
+/** The top-level namespaces of libraries with known behaviours. Their `use` injects no project-specific clauses. */
 const plain = new Set(['Agent', 'Task', ...wordsFor([...knownBehaviours.keys()])]);
 
 /** Whether clauses may come from a macro that is not known. */

@@ -1,4 +1,4 @@
-/** Whether a call that hangs holds anybody up: which process runs it, and what bounds that process already. */
+/** Decides whether a call that hangs blocks anyone, from the process that runs it and any timeout on that process. */
 
 import type { FileFacts } from '../../elixir/facts';
 import type { Call } from '../../elixir/ir';
@@ -11,13 +11,13 @@ import { isRunByHand } from './entry-points';
 
 const bounds = onceForSummary<CallSite | undefined>();
 
-/** Why nobody waits for the call without limit, if that holds on every way to it. */
+/** Returns why nobody waits forever for the call, or undefined unless every call path has such a reason. */
 export function boundOf(code: Code, file: FileFacts, call: Call): (Place & { readonly message: string }) | undefined {
   const start = callSiteOf(file, call);
   if (!start) return undefined;
   const stopAt = (site: CallSite): boolean | undefined => {
     const { function: fn } = site;
-    // A function that calls itself may be the loop of a process that stays.
+    // A recursive function may be the loop of a long-lived process.
     const mayStay = fn.behaviour !== undefined || fn.steps.some(({ calls }) => calls === `${fn.module}.${fn.name}`);
     return reasonAt(code, site) !== undefined || (mayStay || isInOwnTask(code, site) ? false : undefined);
   };
@@ -38,7 +38,7 @@ function reasonAt(code: Code, site: CallSite): string | undefined {
   return fn.steps.some((step) => step.clause === clause && awaitsForever(step)) ? undefined : 'This runs in a task with a timeout.';
 }
 
-/** Also through a function of the project that spawns what it is given. */
+/** Whether the call runs in a spawned process, also through a project function that spawns its argument. */
 const isInOwnTask = (code: Code, site: CallSite): boolean =>
   runsElsewhere(stepAt(site)) || stepAt(site).under.some((name) => runsIn(code, name, 'another process'));
 

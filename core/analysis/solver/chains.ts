@@ -1,4 +1,4 @@
-/** Which calls stand for one operation, and through which wrappers. */
+/** Resolves a call to the single operation that it performs, and to the chain of wrappers in between. */
 
 import { type FileFacts, findFunction, findModule, type ModuleDef, onceFor } from '../../elixir/facts';
 import { type Call, calledName, descendants } from '../../elixir/ir';
@@ -10,19 +10,19 @@ import { plain } from '../summaries/summary';
 import { callsOfWrapper, type Wrapper, wrapperOf } from '../summaries/wrappers';
 
 export interface Chain {
-  /** The outermost first; none for a call that is the operation itself. */
+  /** The wrappers, outermost first. Empty if the call is the operation itself. */
   readonly path: readonly Wrapper[];
-  /** `:ets.insert`. */
+  /** The operation's full name, such as `:ets.insert`. */
   readonly operation: string;
 }
 
-/** `within` is the module of the call, which says what an imported name means. */
+/** `within` is the calling module, which is needed to resolve imported names. */
 export type ChainOf = (call: Call, within?: ModuleDef) => Chain | undefined;
 
 /** Wrappers that call one another are followed this far. */
 const maxDepth = 3;
 
-/** Without a file, only the wrappers that the project has as plain data are known. */
+/** Creates a resolver for the calls in `file`. Without a file, it knows only the wrappers that `code` provides. */
 export function chainsIn(file: FileFacts | undefined, code: Code | undefined): ChainOf & { through(wrapper: Wrapper): Chain | undefined } {
   function wrapperFor({ module, name, args, local, blocks }: Call, within?: ModuleDef): Wrapper | undefined {
     if (blocks || plain.has(module ?? '')) return undefined;
@@ -51,7 +51,7 @@ export function chainsIn(file: FileFacts | undefined, code: Code | undefined): C
     const chains: Chain[] = [];
     for (const { call, isConditional } of callsOfWrapper(wrapper)) {
       const chain = from(call, [...above, wrapper]);
-      // A function that decides whether an operation runs, or runs several, answers for that itself.
+      // A function that runs an operation conditionally, or runs several, is not a wrapper.
       if (chain === 'too complex' || (chain && isConditional && !namesSelf(chain))) return 'too complex';
       if (chain) chains.push(chain);
     }
@@ -64,10 +64,10 @@ export function chainsIn(file: FileFacts | undefined, code: Code | undefined): C
   return Object.assign(chainOf, { through: (wrapper: Wrapper) => known(through(wrapper, [])) });
 }
 
-/** `self()` and `node()` accompany other operations as arguments. */
+/** Whether the operation is `self()` or `node()`. These appear as arguments of other operations, so they do not count as a second one. */
 export const namesSelf = ({ operation }: Chain): boolean => /\.(?:self|node)$/.test(operation);
 
-/** The text of the wrappers in other files that a file may call, with the full names of what they call: for the prefilter. */
+/** Returns extra text for the trigger prefilter: the bodies of other files' wrappers that this file may call, with aliases resolved. */
 export function wrappedCodeIn(source: SourceFile, code: Code): string {
   const { through } = chainsIn(undefined, code);
   return [...new Set(code.wrappersCalledIn(source).flatMap((wrapper) => through(wrapper)?.path ?? []))].map(textOfWrapper).join('');

@@ -1,4 +1,4 @@
-/** The literal that an argument stands for: behind an attribute, a variable, a default argument or a field of a server's state. */
+/** Resolves an argument to a literal, through an attribute, a variable, a default argument or a field of a server's state. */
 
 import { type FileFacts, type FunctionDef, isProcess, moduleOf, textOf } from '../../elixir/facts';
 import { children, type Expr, isAtom } from '../../elixir/ir';
@@ -8,7 +8,7 @@ import { defaultsOf } from '../summaries/wrappers';
 import { bindingOf } from '../values/bindings';
 import { argumentsPassedTo, capturesOf, definitionsOf, everyCallSeen, localCallsOf } from '../values/data-flow';
 
-/** Whether code in another file may pass a function more than the arguments that it needs. */
+/** Whether code in another file may pass any of the function's optional arguments. */
 export type IsPassedElsewhere = (def: FunctionDef) => boolean;
 
 /** The default value of a parameter that no caller passes. */
@@ -20,7 +20,7 @@ export function unpassedDefault(file: FileFacts, def: FunctionDef, index: number
   return arities.some((arity) => arity > def.minArity) || (def.kind !== 'defp' && elsewhere(def)) ? undefined : value;
 }
 
-/** Undefined where the value is only known at run time, or differs between runs of the code. */
+/** Returns the literal that `e` always equals, or undefined if the value can vary or is only known at run time. */
 export function constantBehind(file: FileFacts, e: Expr, elsewhere: IsPassedElsewhere, hops = 4): Expr | undefined {
   step();
   if (isLiteral(e)) return e;
@@ -33,7 +33,7 @@ export function constantBehind(file: FileFacts, e: Expr, elsewhere: IsPassedElse
   return next && hops > 0 ? constantBehind(file, next, elsewhere, hops - 1) : undefined;
 }
 
-/** An empty value waits to be filled, perhaps by code that is not seen. */
+/** Matches `nil`, `[]` and `%{}`. These are placeholders rather than constants: unseen code may fill them. */
 const isEmpty = (e: Expr): boolean => isAtom(e, 'nil') || (/^(?:list|map)$/.test(e.kind) && children(e).length === 0);
 
 function isLiteral(e: Expr, depth = 0): boolean {
@@ -42,7 +42,7 @@ function isLiteral(e: Expr, depth = 0): boolean {
   return depth < 6 && parts.length <= 20 && parts.every((part) => isLiteral(part, depth + 1));
 }
 
-/** What a server's module writes to the field that `e` reads from its state, if it always writes the same. */
+/** Returns the value of the state field that `e` reads, if the server's module always writes the same one. */
 function onlyValueOfField(file: FileFacts, e: Expr): Expr | undefined {
   const [module, field] = [moduleOf(file, e), statePathOf(file, e, 3)?.at(-1)];
   if (!module || field === undefined) return undefined;
@@ -50,7 +50,7 @@ function onlyValueOfField(file: FileFacts, e: Expr): Expr | undefined {
   return !first || isEmpty(first) || others.some(({ range }) => textOf(file, range) !== textOf(file, first.range)) ? undefined : first;
 }
 
-/** The keys that lead from the state of a server to the value: none for the state itself, and undefined for anything else. */
+/** Returns the key path from a server's state to `e`: empty for the state itself, undefined if `e` is not part of the state. */
 function statePathOf(file: FileFacts, e: Expr, hops: number): readonly string[] | undefined {
   step();
   const below = (whole: Expr | undefined, keys: readonly (string | undefined)[], left = hops) => {

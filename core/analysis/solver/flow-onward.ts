@@ -1,6 +1,6 @@
 /**
- * Where a value goes, in the whole project: into the functions that it is passed to, and to the callers of those that return it. `Onward` in
- * `values/flow/forward.ts` describes what a rule says; what `to` finds is plain data.
+ * Forward data flow across the project: follows a value into the functions that it is passed to, and to the callers of those that return
+ * it. A rule configures it with a `ForwardFlow` (`values/flow/forward.ts`), whose `to` must return plain data.
  */
 
 import { callsAt, callsTo, type FileFacts, findFunction, findModule, fullNameOf, functionClauseOf } from '../../elixir/facts';
@@ -14,13 +14,16 @@ import { each, type Selectors } from '../values/flow/parts';
 import { findNamed } from './flow';
 
 export interface Reach<Found> {
-  /** The nearest first. */
+  /** The results of `to`, nearest first. */
   readonly sinks: readonly Found[];
-  /** The value also gets to code that is not followed. */
+  /** Whether the value also reaches code that is not followed, so there may be more sinks. */
   readonly isOpen: boolean;
 }
 
-/** `call`: the result of the call whose name begins at `start`. `result`: that of all calls of a function. */
+/**
+ * Where a trace starts in one file. `call`: the result of the call whose name begins at `start`. `result`: the results of all calls of a
+ * function. `parameter`: a function's parameter.
+ */
 type Question = { readonly path: Selectors; readonly isEntered: boolean } & (
   | { readonly kind: 'call'; readonly start: number }
   | { readonly kind: 'result'; readonly name: string }
@@ -37,13 +40,16 @@ type Question = { readonly path: Selectors; readonly isEntered: boolean } & (
 interface Leg<Found> {
   readonly file: string;
   readonly sinks: readonly Found[];
-  /** Undefined for a use that leads nowhere. */
+  /** Where the trace continues in other files. Undefined marks a use that cannot be followed. */
   readonly next: readonly (Question | undefined)[];
 }
 
 const legLimit = 40;
 
-/** Returns what traces the result of the call at a place, but not into the calls at `leftOut`. Define each once, at the top level. */
+/**
+ * Defines a tracer that follows the result of the call at a place, without entering the calls at `leftOut`. `name` is its cache key, so
+ * define each once, at the top level.
+ */
 export function defineOnward<Found>(
   name: string,
   flow: Onward<Found>,
@@ -81,7 +87,7 @@ export function defineOnward<Found>(
         legs = names.flatMap((name) =>
           code.gatherAt(splitName(name).module, findFor({ ...question, name, start: 0, within: '', isEntered: true })),
         );
-        // What the function returns may be made of its argument.
+        // The callee's result may be derived from the argument, so follow it too.
         work.push([file, { kind: 'call', start: question.start, path: [], isEntered: question.isEntered }]);
       }
       isOpen ||= legs.length === 0 && question.kind !== 'result';

@@ -1,16 +1,18 @@
 /**
- * Where a value comes from, in the whole project. A rule names the sources, its own steps and the barriers; variables, patterns, collections, calls,
- * defaults, attributes, `Ecto.Multi`, state, messages, replies, ETS and a child's options are followed for it.
+ * Backward data flow across the project: where a value comes from. A rule supplies the sources, extra steps and barriers. The solver
+ * follows variables, patterns, collections, calls, defaults, attributes, `Ecto.Multi`, state, messages, replies, ETS and child options.
  *
- *     const shrinking = defineFlow('shrinking nodes', {
- *       from: (_file, e) => e.kind === 'call' && doesAny(e, 'lists nodes') && calledName(e),
- *       through: (_file, e) => (e.kind === 'call' && counting.has(calledName(e)) ? each(e.args.slice(0, 1), []) : undefined),
- *       stopAt: (_file, e) => settings.has(calledName(e)),
- *     });
- *     const { verdict, sources } = shrinking.into(file, total, project?.code);
+ * ```
+ * const shrinking = defineFlow('shrinking nodes', {
+ *   from: (_file, e) => e.kind === 'call' && doesAny(e, 'lists nodes') && calledName(e),
+ *   through: (_file, e) => (e.kind === 'call' && e.name === 'length' ? withPath(e.args, []) : undefined),
+ *   stopAt: (_file, e) => calledName(e) === 'Application.get_env',
+ * });
+ * const { verdict, sources } = shrinking.into(file, total, project?.code);
+ * ```
  *
- * `Flow` in `values/flow/backward.ts` describes these functions, and `Selector` in `parts.ts` the paths. They see one file, and what `from` returns is
- * plain data: each file answers for its own part of the way, and the cache records that answer.
+ * See `Flow` in `values/flow/backward.ts` for the callbacks, and `Selector` in `parts.ts` for paths. The callbacks see one file at a time,
+ * and `from` must return plain data, because each file's segment of a trace is cached separately.
  */
 
 import { type FileFacts, functionClauseOf } from '../../elixir/facts';
@@ -25,33 +27,33 @@ import { each, type Part, type Selectors } from '../values/flow/parts';
 export interface Source<Found> {
   readonly found: Found;
   readonly at: Place;
-  /** Only in the file that asks. */
+  /** The source expression; undefined if it is in another file than the traced value. */
   readonly expr: Expr | undefined;
-  /** The last expression of the asking file before the way first leaves it; else the source. */
+  /** The last expression before the trace first leaves the starting file, or the source if it never does. */
   readonly exit: Expr;
   /** One place in each function on the way, from the use to the source. */
   readonly path: readonly Place[];
 }
 
 export interface Answer<Found> {
-  /** `yes`: some way leads to a source. `no`: all end in literals and barriers. */
+  /** `yes`: at least one source was found. `no`: every trace ends in a literal or a barrier. */
   readonly verdict: 'yes' | 'no' | 'unknown';
-  /** The nearest first. */
+  /** Sorted nearest first. */
   readonly sources: readonly Source<Found>[];
-  /** How the other ways end; empty where the value comes only from sources. */
+  /** How the traces without a source ended. Empty if the value comes only from sources. */
   readonly ends: ReadonlySet<End['kind']>;
-  /** The search across files reached a limit, so there may be more sources. */
+  /** Whether the search across files reached a limit, so there may be more sources. */
   readonly isPartial: boolean;
 }
 
 export interface ProjectFlow<Found> {
   /** Traces the part `path` of `e`; without `code`, within the file. `from` replaces the flow's sources in this file, and may be a closure. */
   into(file: FileFacts, e: Expr, code?: Code, path?: Selectors, from?: Flow<Found>['from']): Answer<Found>;
-  /** The same of an expression in any file, by the id that a `find` returned. */
+  /** Like `into`, for an expression in any file, given by an id that a `find` returned. Returns only the sources. */
   at(code: Code, file: string, id: number, path?: Selectors): readonly Omit<Source<Found>, 'expr' | 'exit'>[];
 }
 
-/** What a file is asked: about a port, an argument of one of its calls, or an expression. */
+/** Where a trace starts in one file: at a port, at an argument of one of its calls, or at an expression. */
 type Question = readonly [Port | Resumed | { readonly kind: 'expression'; readonly id: number }, Selectors];
 type Resumed = { readonly kind: 'resumed'; readonly call: number; readonly index: number; readonly frames: readonly Frame[] };
 
@@ -60,7 +62,7 @@ interface Reached {
   readonly path: readonly Place[];
 }
 
-/** The part of the ways that lies in one file. */
+/** The part of a trace that lies in one file. */
 interface Leg<Found> {
   readonly file: string;
   readonly sources: readonly (Reached & { readonly found: Found })[];
@@ -75,18 +77,18 @@ interface Way<Found> {
   readonly callers: readonly { readonly file: string; readonly call: number; readonly frames: readonly Frame[] }[];
 }
 
-/** How many parts of ways are followed, and how many calls deep into other files. */
+/** Limits on one trace: the number of file segments, and the depth of calls into other files. */
 const legLimit = 40;
 const callLimit = 3;
 
 interface Linking<Found> {
-  /** Whether a function of another file is worth parsing for this part. By default each is. */
+  /** Whether to parse and enter a function of another file to trace `path` of its result. By default, all are entered. */
   enters?(code: Code, name: string, path: Selectors): boolean;
   /** Tells apart the sources at one expression. By default only the first is kept. */
   keyOf?(found: Found): string;
 }
 
-/** The name tells flows apart in the cache, so define each once, at the top level. */
+/** Defines a backward flow. `name` is its cache key, so define each once, at the top level. */
 export function defineFlow<Found>(name: string, flow: Flow<Found> & Linking<Found>): ProjectFlow<Found> {
   function legsIn(file: FileFacts, [port, path]: Question, local = flow): readonly Leg<Found>[] {
     if (port.kind === 'expression') return [legOf(file, flow, each([file.byId[port.id]], path), [])];
@@ -157,10 +159,12 @@ export function defineFlow<Found>(name: string, flow: Flow<Found> & Linking<Foun
 }
 
 const finds = new Map<string, Find<unknown>>();
-/** Questions name offsets, so an editor makes new ones with every keystroke. */
+/** Bounds `findsByKey`: queries contain offsets, so every keystroke in the editor adds new ones. */
 const findLimit = 10_000;
 
-/** A question to a file, as a function that the cache can record: it knows a function by its source. */
+/**
+ * Creates a `Find` that takes a parameter. The cache identifies a `Find` by its `toString()`, so that is overridden to include `question`.
+ */
 export function findNamed<Asked>(
   name: string,
   question: Asked,
@@ -182,7 +186,7 @@ function legOf<Found>(file: FileFacts, flow: Flow<Found>, parts: readonly Part[]
   };
 }
 
-/** The last expression that the way visits in each function. */
+/** Returns the last expression that the trace visits in each function. */
 function placesTo(file: FileFacts, last: Visit): readonly Place[] {
   const kept = [last.e];
   for (let at = last.previous; at; at = at.previous) {
@@ -191,7 +195,7 @@ function placesTo(file: FileFacts, last: Visit): readonly Place[] {
   return kept.map(({ range: { start, end } }) => ({ path: file.path, range: { start, end } }));
 }
 
-/** Asks the files that may pass something into a port. */
+/** Runs `find` on the files that may pass a value into the port. */
 function gatherFor(code: Code, port: Port, find: Find<unknown>): readonly unknown[] {
   if (port.kind === 'caller') return [];
   const last = lastPart(port.module).replace(/\W/g, '');

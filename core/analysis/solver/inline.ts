@@ -1,4 +1,4 @@
-/** Puts the code of a wrapper in the place of a call. */
+/** Inlines a wrapper's body at a call, in the IR. */
 
 import { type FileFacts, groupBy, onceFor } from '../../elixir/facts';
 import { type Call, children, descendants, type Expr, onlyClauseOf } from '../../elixir/ir';
@@ -10,24 +10,24 @@ import type { Wrapper } from '../summaries/wrappers';
 import { type ChainOf, namesSelf } from './chains';
 
 interface Scope {
-  /** The written call. */
+  /** The call that is being replaced. */
   readonly at: Call;
   readonly emit: Emit;
-  /** The variables of the calling function: those of a wrapper must not hide them. */
+  /** The variable names of the calling function, which the wrapper's variables must not shadow. */
   readonly taken: Set<string>;
   readonly chainOf: ChainOf;
   /** The offset of a wrapper's body, if the wrapper is in this file. */
   bodyStartOf(wrapper: Wrapper): number | undefined;
 }
 
-/** The code of a wrapper for one call. Its ranges are those of the written call. */
+/** Returns the wrapper's body with `args` substituted. The new expressions get the source range of the call. */
 export function inline(wrapper: Wrapper, args: readonly Expr[], scope: Scope): Expr {
   const { at, emit, taken, chainOf } = scope;
   const names = new Map<string, string>();
   const given = new Map<string, Expr>();
   const placed = new Set<Expr>();
   const duplicate = (e: Expr): Expr => emit(withParts(e, duplicate));
-  // Patterns and default values are placed first, and have no origin.
+  // Still undefined while patterns and default values are copied, so they get no `origin`.
   let bodyStart: number | undefined;
   const mapped = (shown: Range, { text, origin }: Range): Range => ({
     ...shown,

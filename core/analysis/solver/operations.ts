@@ -1,6 +1,6 @@
 /**
- * Which operations run here? The answer is the file as it runs: each call of a wrapper is replaced by the wrapper's code with the arguments
- * substituted, and the arguments of an operation by the literals that they stand for. Rules read it like any other file.
+ * Builds the IR that rules run on: a copy of the file in which wrapper calls are inlined, and constant arguments of operations are replaced
+ * by their literals. Rules read it like any other file.
  */
 
 import {
@@ -32,16 +32,16 @@ import { constantBehind, type IsPassedElsewhere, unpassedDefault } from './const
 import { inline } from './inline';
 
 export interface Operations {
-  /** The copy of the IR, made when it is first asked for. It is the written file itself if nothing was replaced. */
+  /** Returns the rewritten IR, built lazily. Returns the original file if nothing was replaced. */
   file(): FileFacts;
   readonly expansions: readonly Expansion[];
-  /** Each replaced call or argument, and the code of this file that stands in for it. */
+  /** Each replaced call or argument (`at`), and the code in this file that replaced it (`from`). */
   readonly substitutions: readonly { readonly at: Range; readonly from: readonly Range[] }[];
-  /** Where the IR differs from the text by more than a name: no edit can be derived there. */
+  /** Ranges where the IR's structure differs from the source text, so no edit can be derived from it. */
   readonly opaque: readonly Range[];
 }
 
-/** A written call that was replaced. */
+/** A wrapper call in the source that was inlined. */
 export interface Expansion extends Chain {
   readonly call: Call;
 }
@@ -97,7 +97,8 @@ function expand(file: FileFacts, code: Code | undefined): Operations {
   }
   if (expanded.size + constants.size + defaults.size === 0) return unchanged(file);
 
-  // A private wrapper that only forwards is spent once all its calls are replaced: its own copy would be one more operation, with unknown arguments.
+  // Hide the operations inside a private, forwarding-only wrapper once all its calls are inlined. Otherwise rules would see one extra
+  // operation, with unknown arguments.
   const spent = new Set(
     functionsIn(file).flatMap((def) => {
       const calls = everyCallSeen(file, def) ? localCallsOf(file, def) : [];

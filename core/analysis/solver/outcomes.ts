@@ -1,4 +1,4 @@
-/** Which clause takes a result of a known shape, such as `{:badrpc, _}`, and what becomes of it there. */
+/** Follows a result of a known shape, such as `{:badrpc, _}`, to the clauses that match it. */
 
 import { ancestorsOf, callsAt, callsTo, type FileFacts, fullNameOf, functionClauseOf, parentOf } from '../../elixir/facts';
 import { type Call, type Clause, descendants, type Expr, isAtom, tupleItems } from '../../elixir/ir';
@@ -10,7 +10,7 @@ import { clauseMatches, isTuple, type Shape, shapeOfPattern, variablesOf } from 
 import { type Branch, useOf } from '../values/result-branches';
 import { findNamed } from './flow';
 
-/** `tag` is the atom that tells it from other results. Variables and tuples are followed while they contain that atom. */
+/** The result to follow. `tag` is the atom that identifies it; variables and tuples are followed while they contain that atom. */
 export interface Result {
   readonly shape: Shape;
   readonly tag?: string;
@@ -20,7 +20,14 @@ export const badrpc: Result = { shape: ['badrpc', undefined], tag: 'badrpc' };
 export const timedOut: Result = { shape: ['timeout', undefined], tag: 'timeout' };
 export const alreadyStarted: Result = { shape: ['error', ['already_started', undefined]], tag: 'already_started' };
 
-/** `by` gets a value of this `shape` from `at`. A `named` branch spells out the tag, a `taken` one is more general, and `unmatched` raises. */
+/**
+ * A use of the result: `by` receives a value of this `shape` from `at`.
+ * - `named`: a clause matches it and mentions the tag.
+ * - `taken`: a more general clause matches it.
+ * - `unmatched`: no clause matches, which raises.
+ * - `operand`: another expression consumes it.
+ * - `returned`: the function returns it.
+ */
 export interface Outcome {
   readonly kind: 'named' | 'taken' | 'unmatched' | 'operand' | 'returned';
   readonly at: Expr;
@@ -32,7 +39,7 @@ export interface Outcome {
 const placeLimit = 100;
 const holds = (shape: Shape, tag: string): boolean => shape === tag || (isTuple(shape) && shape.some((item) => holds(item, tag)));
 
-/** The outcomes in the function of `start` and in the functions of the file that it passes the result to, the nearest first. */
+/** Returns the outcomes in the function of `start`, and in the file's functions that it passes the result to, nearest first. */
 export function outcomesOf(file: FileFacts, start: Expr, { shape: first, tag = '' }: Result): readonly Outcome[] {
   const [outcomes, notRun]: [Outcome[], Set<Expr>] = [[], new Set()];
   const places = new Map([[start, { at: start, shape: first, entered: [] as readonly Call[] }]]);
@@ -44,7 +51,7 @@ export function outcomesOf(file: FileFacts, start: Expr, { shape: first, tag = '
       places.has(next) || places.set(next, { at: /^(?:variable|tuple)$/.test(next.kind) ? next : at, shape: value, entered: calls });
     const takes = (pattern: Expr | undefined, guard: Expr | undefined, body: Expr, calls = entered): boolean => {
       if (!pattern || clauseMatches({ patterns: [pattern], guard }, shape) === false) return false;
-      // A pin compares with an expected value, which a failure is not.
+      // A pinned pattern (`^expected`) is assumed never to match a failure.
       if ((tupleItems(pattern)[0] ?? pattern).kind === 'unary') return false;
       const isNamed = [...descendants(pattern), ...(guard ? descendants(guard) : [])].some((part) => isAtom(part, tag));
       if (by.kind !== 'match' || pattern.kind !== 'variable') note(isNamed ? 'named' : 'taken', { pattern, guard, body });
@@ -52,7 +59,7 @@ export function outcomesOf(file: FileFacts, start: Expr, { shape: first, tag = '
         if (part === shape || holds(part, tag)) for (const use of usesOfPattern(file, variable)) go(use, part, calls);
       return true;
     };
-    // Behind a guard or another parameter that may fail, the next clause may take the value too.
+    // If a clause has a guard, or another parameter that may not match, later clauses may receive the value too.
     const choose = (clauses: readonly Clause[], index = 0, calls = entered): void => {
       let isSettled = false;
       for (const clause of clauses) {

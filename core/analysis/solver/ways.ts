@@ -12,44 +12,44 @@ import { localCallsOf } from '../values/data-flow';
 /** The edges that a walk follows. A site may carry data along, such as the arguments substituted so far. */
 export interface Callers<Site> {
   readonly callers: (site: Site) => readonly Site[];
-  /** Sites with one key have the same callers, which are followed once. The default is the site itself. */
+  /** Sites with equal keys have the same callers, which are followed only once. Defaults to the site itself. */
   readonly key?: (site: Site) => unknown;
 }
 
 export interface Walk<Site> extends Callers<Site> {
-  /** Ends a way: `true` at a site that is sought, `false` at one that rules the way out. On `undefined` the callers decide. */
+  /** Returns `true` to end the path with a match, `false` to end it without one, or `undefined` to continue to the callers. */
   readonly stopAt?: (site: Site) => boolean | undefined;
-  /** `hops`: the length of a way. `functions`: how many keys have their callers followed. Both default to no limit. */
+  /** `hops`: the maximum path length. `functions`: the maximum number of keys whose callers are followed. Both default to no limit. */
   readonly limits?: { readonly hops?: number; readonly functions?: number };
 }
 
 export interface Way<Site> {
   readonly site: Site;
-  /** From `site` down to the call that was asked about. */
+  /** The sites from `site` down to the call where the walk started. */
   readonly path: readonly Site[];
-  /** Why the way ends at `site`; undefined where it goes on, or joins another. */
+  /** Why the path ends at `site`; undefined if it continues, or joins another. */
   readonly end: 'found' | 'excluded' | 'uncalled' | 'limit' | undefined;
 }
 
 export interface Verdict<Site> {
-  /** `unknown`: a limit ended a way that could have changed the answer. */
+  /** `unknown`: a limit cut off a path that could have changed the answer. */
   readonly answer: 'yes' | 'no' | 'unknown';
-  /** The shortest way that shows the answer; empty where no single way does. */
+  /** The shortest path that proves the answer; empty if no single path does. */
   readonly path: readonly Site[];
-  /** The nearest site that was sought, if the answer is yes. */
+  /** The nearest matching site, if the answer is yes. */
   readonly found?: Site;
 }
 
-/** The callers in the whole project. A clause of a server's callback is called by those who send its message. */
+/** Edges to the callers in the whole project. The callers of a server callback's clause are the calls that send its message. */
 export const inProject = (code: Code): Required<Callers<CallSite>> => ({ callers: (site) => callersOf(code, site), key: clauseOf });
 
-/** The callers in the whole project, whatever the clause. */
+/** Like `projectCallers`, but ignores which clause a message matches. */
 export const byFunction = (code: Code): Required<Callers<CallSite>> => ({
   callers: (site) => callersOfFunction(code, site.function),
   key: (site) => site.function,
 });
 
-/** The calls in the file of the function around an expression. */
+/** Edges from an expression to the same-file calls of the function that contains it. */
 export const inFile = (file: FileFacts): Required<Callers<Expr>> => ({
   callers(e) {
     const def = functionClauseOf(file, e)?.def;
@@ -58,7 +58,7 @@ export const inFile = (file: FileFacts): Required<Callers<Expr>> => ({
   key: (e) => functionClauseOf(file, e)?.def ?? e,
 });
 
-/** Where the value of an expression goes in its file: the reads of the variable or attribute that holds it, or the calls of its private function. */
+/** Edges from an expression to its uses in the file: reads of the variable or attribute that holds it, or calls of its private function. */
 export const byUse = (file: FileFacts): Callers<Expr> => ({
   callers(e) {
     for (const holder of ancestorsOf(file, e)) {
@@ -73,7 +73,7 @@ export const byUse = (file: FileFacts): Callers<Expr> => ({
 
 export const clauseOf = (site: CallSite): string => `${keyOf(site.function)} ${stepAt(site).clause}`;
 
-/** The calls and all that lead to them, each once and the nearest first. The walk is lazy: callers are read only as far as it is consumed. */
+/** Walks breadth-first from the calls up through their callers, yielding each site once. Callers are read lazily. */
 export function* waysTo<Site>(calls: readonly Site[], { callers, key, stopAt, limits }: Walk<NoInfer<Site>>): Generator<Way<Site>> {
   const { hops = Number.POSITIVE_INFINITY, functions = Number.POSITIVE_INFINITY } = limits ?? {};
   const paths = new Map<Site, readonly Site[]>(calls.map((call) => [call, [call]]));
@@ -92,11 +92,11 @@ export function* waysTo<Site>(calls: readonly Site[], { callers, key, stopAt, li
   for (const [site, path] of paths) yield { site, path, end: follow(site, path) };
 }
 
-/** The sites of `waysTo` that are not ruled out. */
+/** Returns the sites of `callPathsTo`, except those that `stopAt` excludes. */
 export const sitesLeadingTo = <Site>(calls: readonly Site[], walk: Walk<NoInfer<Site>>): readonly Site[] =>
   [...waysTo(calls, walk)].flatMap(({ site, end }) => (end === 'excluded' ? [] : [site]));
 
-/** Whether a way to the call passes a site that is sought. */
+/** Whether some call path to the call passes a site that `stopAt` matches. */
 export function someWay<Site>(call: Site, walk: Walk<NoInfer<Site>>): Verdict<Site> {
   let cut: Way<Site> | undefined;
   for (const way of waysTo([call], walk)) {
@@ -106,7 +106,7 @@ export function someWay<Site>(call: Site, walk: Walk<NoInfer<Site>>): Verdict<Si
   return { answer: cut ? 'unknown' : 'no', path: cut?.path ?? [] };
 }
 
-/** Whether every way to the call passes a site that is sought. Recursion adds no way of its own. */
+/** Whether every call path to the call passes a site that `stopAt` matches. Recursion does not count as a separate path. */
 export function everyWay<Site>(call: Site, walk: Walk<NoInfer<Site>>): Verdict<Site> {
   let nearest: Way<Site> | undefined;
   for (const way of waysTo([call], walk)) {
@@ -118,14 +118,14 @@ export function everyWay<Site>(call: Site, walk: Walk<NoInfer<Site>>): Verdict<S
 
 type StopAt = (site: CallSite) => boolean | undefined;
 
-/** The site that `someWay` finds in the project, within the usual limit. */
+/** Runs `someCallPath` over the project, at most `hops` calls up. Returns the match, or undefined for both no and unknown. */
 export const someWayTo = (code: Code, call: CallSite, stopAt: StopAt, hops = depth): CallSite | undefined =>
   someWay(call, { ...inProject(code), stopAt, limits: { hops } }).found;
 
-/** The site that `everyWay` finds in the project, within the usual limit. */
+/** Runs `everyCallPath` over the project, up to `maxFunctions`. Returns the nearest match, or undefined for both no and unknown. */
 export const onEveryWayTo = (code: Code, call: CallSite, stopAt: StopAt): CallSite | undefined =>
   everyWay(call, { ...inProject(code), stopAt, limits: { functions: maxFunctions } }).found;
 
-/** Whether the call, or one that leads to it, stands in a block such as `Repo.transaction(fn -> … end)`. */
+/** Whether the call, or one of its callers, is inside a block of kind `what`, such as `Repo.transaction(fn -> … end)`. */
 export const isRunBy = (code: Code, site: CallSite, what: Doing): boolean =>
   someWayTo(code, site, (each) => stepAt(each).under.some((name) => runsIn(code, name, what)) || undefined) !== undefined;

@@ -1,6 +1,6 @@
 /**
- * What is kept from one keystroke to the next. A run of edits to one file shares the answers that did not read that file, for as long as it defines
- * the same modules, has no macro, and fails each search that it failed before.
+ * Keeps memoized results across keystrokes. Consecutive edits to one file (an edit run) share the results that did not read that file, as
+ * long as it defines the same modules, has no macro, and matches no search that it did not match before.
  */
 
 import { type Memo, noteRead, type Read } from '../../incremental/reads';
@@ -10,23 +10,26 @@ export interface Table<Key, Answer> {
   set(key: Key, memo: Memo<Answer>): unknown;
 }
 
-/** The part of one state of a project in a run of edits. */
+/** One project state's access to the memo tables that survive consecutive edits to one file. */
 export interface Typing {
   /** The file that is edited; undefined after any other change. */
   readonly path: string | undefined;
-  /** A table for `memoIn`. Tables of one kind share the answers that outlive an edit, so these must follow from their key and the project. */
+  /**
+   * Returns a table for `memoIn`. Tables of the same `kind` share results across edits, so a result may depend only on its key and the
+   * project.
+   */
   table<Key, Answer>(kind: object | string): Table<Key, Answer>;
 }
 
 const fleeting: Read = [];
 
-/** Notes that the answers which are being computed hold for this state only. */
+/** Marks the results being computed as dependent on the edited file, so they are not reused after the next edit. */
 export const noteFleeting = (): void => noteRead(fleeting);
 
-/** The states of a project that differ only in the text of one file. `Search` is what is kept of a search that the file fails. */
+/** A sequence of project states that differ only in one file's text. `failed` holds the searches that this file does not match. */
 export interface EditRun<Search> {
   readonly path: string | undefined;
-  /** The clock of its first state, and of its last. Only the last one uses what is shared: the others may fail other searches. */
+  /** The version numbers of the first and last state. Only the last uses the shared tables: earlier ones may match other searches. */
   readonly first: number;
   last: number;
   readonly failed: Map<string, Search>;

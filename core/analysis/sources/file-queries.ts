@@ -1,4 +1,7 @@
-/** All that one file can learn of the others is an answer to one of these. They have names, so that a later run can ask a changed file again. */
+/**
+ * The registry of questions and searches, through which all cross-file reads go. They are named so that a later run can repeat them on a
+ * changed file and check its cached results.
+ */
 
 import type { Question, Search } from './source-file';
 

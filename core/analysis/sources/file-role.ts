@@ -1,17 +1,17 @@
-/** What a file of a project is for, by its path alone: the one answer to "is this production code?". */
+/** Classifies a file by its path alone, for example as production or test code. */
 import { isNotebook } from '../../text/livebook';
 
 /**
  * - `production`: runs on the nodes.
- * - `setting`: says what the project is and how it runs: `mix.exs`, `config/`, `rel/`.
- * - `script`: a person runs it, on one node: Mix tasks, `priv`, seeds, a lone `.exs`.
+ * - `setting`: project configuration: `mix.exs`, `config/`, `rel/`.
+ * - `script`: run manually, on one node: Mix tasks, `priv`, seeds, a lone `.exs`.
  * - `test`: tests and benchmarks.
  */
 export type Role = 'production' | 'setting' | 'script' | 'test';
 
 const isSetting = /(?:^|\/)(?:config|rel)\/|(?:^|\/)(?:mix|config|runtime|releases|prod|dev)\.exs$/;
 
-/** The last answer: it is asked for every rule of a file in turn. */
+/** A one-entry cache: every rule in turn asks for the role of the same file. */
 let last: { readonly path: string; readonly role: Role } | undefined;
 
 /** The role of a file; `path` is relative to the project or to a folder around it, with `/`. */
@@ -35,7 +35,6 @@ function read(path: string): Role {
   return /^seeds?$/.test(folders.at(-1) ?? '') || /^seeds?\.ex$/.test(file) ? 'script' : 'production';
 }
 
-/** Code that is run by hand beside the system, or to test it. */
 export function isBeside(path: string): boolean {
   const role = roleOf(path);
   return role === 'test' || role === 'script';
@@ -43,7 +42,7 @@ export function isBeside(path: string): boolean {
 
 const fetchedOrBuilt: ReadonlySet<string> = new Set(['.git', 'deps', '_build', 'node_modules', '.elixir_ls']);
 
-/** Whether a path leads through a directory of what is fetched or built: what is in it is not the user's. */
+/** Whether the path is inside a dependency, build or tool directory, and so is not the user's code. */
 export function isFetchedOrBuilt(path: string): boolean {
   return path.split('/').some((segment) => fetchedOrBuilt.has(segment));
 }

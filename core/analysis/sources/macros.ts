@@ -1,4 +1,4 @@
-/** What `use` of one of the project's own modules brings. No macro is run: what its `quote` holds is read as it stands. */
+/** Resolves what `use` of one of the project's own modules injects. Macros are not run: their `quote` blocks are read as written. */
 
 import type { Extract } from '../../elixir/extract';
 import type { FileFacts, FunctionClause, ModuleDef } from '../../elixir/facts';
@@ -6,17 +6,20 @@ import { statementsOf } from '../../elixir/ir';
 import type { Brought } from '../../elixir/scope';
 
 export interface Macros {
-  /** Whether the file has such a macro, or has had one. */
+  /** Whether the file defines `__using__`, or did in an earlier version. */
   standIn(path: string): boolean;
   /** Every `use` that `broughtBy` has been asked about. */
   uses(): readonly Use[];
-  /** `which` is the atom of `use AppWeb, :controller`. */
+  /** Returns the aliases, imports, behaviours and functions that a `use` injects. `which` is the atom in `use AppWeb, :controller`. */
   broughtBy(module: string, which: string | undefined): Brought | undefined;
-  /** What `derive`, which is always the same, makes of the quoted code: that has the name of its user and stands in the file of the macro. */
+  /**
+   * Applies `derive` to the quoted code, lowered as module `user` but located in the macro's file. Always pass the same `derive`: it is not
+   * part of the memo key.
+   */
   expansionOf<Data>(module: string, which: string | undefined, user: string, derive: (file: FileFacts) => Data): Data | undefined;
   /**
-   * With other texts. It stays the same object if all that was asked of `broughtBy` keeps its answer: then no file has to be read again. A file that
-   * does not parse keeps its last text.
+   * Applies changed texts. Returns the same object if no `broughtBy` result so far changes, in which case no file needs to be lowered
+   * again. A file that does not parse keeps its last text.
    */
   with(changes: ReadonlyMap<string, string | undefined>): Macros;
 }
@@ -31,7 +34,7 @@ export function macrosIn(given: ReadonlyMap<string, string>, extract: Extract): 
   let last: FileFacts | undefined;
   const plainFacts = (path: string, text: string): FileFacts => (last?.text === text ? last : (last = extract(path, text)));
 
-  /** `depth`: how many macros stand between the user and this one. */
+  /** Lowers the macro's quoted code as module `user`. `depth` counts the nested `use`s that led here. */
   function expand(module: string, which: string | undefined, user: string, depth: number): FileFacts | undefined {
     if (depth >= deepest) return undefined;
     for (const path of [...texts.keys()].sort()) {
@@ -86,7 +89,7 @@ export function macrosIn(given: ReadonlyMap<string, string>, extract: Extract): 
 
 const anyUser = '__MODULE__';
 
-/** The file is read once for each `quote` that an atom chooses. */
+/** Bounds the cost of `use Module, :atom`: the macro's file is lowered once for each `quote` that an atom selects. */
 const mostQuotes = 100;
 
 /** Macros that use one another are followed this far. */
@@ -103,7 +106,7 @@ function broughtIn(file: FileFacts | undefined, [module, which]: Use): Brought |
   };
 }
 
-/** Where the `quote`s begin that certainly make the answer of the macro: of several in branches none is taken. */
+/** Returns the start offsets of the `quote`s that the macro certainly returns. A `quote` inside a branch is ignored. */
 function quotesOf(file: FileFacts, name: string, which: string | undefined): ReadonlySet<number> {
   const functions = file.modules.find((module) => module.name === name)?.functions ?? [];
   const clausesOf = (wanted: string | undefined, arity: number) =>

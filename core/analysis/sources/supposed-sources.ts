@@ -1,10 +1,10 @@
-/** A project as it would be after an edit. Unlike `Sources.with`, this makes no next state, so what the real states share stays as it is. */
+/** A hypothetical view of a project after an edit. Unlike `Sources.with`, it creates no new state, so shared memos stay valid. */
 
 import { editRun, typingIn } from './edit-runs';
 import { isHomeOf } from './project-sources';
 import type { SourceFile, Sources } from './source-file';
 
-/** `texts` are by path. What `use` brings stays as it is in `real`. */
+/** Overlays `texts`, by path, on `real`. Changes to what a `use` injects are ignored. */
 export function supposedSources(real: Sources, texts: ReadonlyMap<string, string>): Sources {
   const changed = new Map([...texts].map(([path, text]) => [path, real.of(path, text)]));
   const among = (found: readonly SourceFile[], test: (source: SourceFile) => boolean): readonly SourceFile[] =>

@@ -1,6 +1,6 @@
 /**
- * Which functions may lead to a word, told by the texts alone. It may say yes where the summaries would say no. Most calls lead nowhere,
- * and their files need not be parsed.
+ * An approximate call graph built with regular expressions, to check whether a function may lead to a word. It may give false positives.
+ * Most calls lead to nothing relevant, so this saves parsing their files.
  */
 
 import { collect, onceFor } from '../../elixir/facts';
@@ -12,7 +12,7 @@ import { defineQuestion } from './file-queries';
 import { hasMacro } from './macros';
 import type { SourceFile, Sources } from './project-sources';
 
-/** Whether the word stands in a function of the file, or in one at most `hops` calls away. */
+/** Whether `word` may occur in the file's function `name`, or in a function at most `hops` calls away. */
 export type MayReach = (source: SourceFile, name: string, word: RegExp, hops: number) => boolean;
 
 /** The clauses of all functions of one name in a file. */
@@ -20,24 +20,24 @@ interface Piece {
   readonly source: SourceFile;
   readonly name: string;
   readonly texts: string[];
-  /** `Users.get`; `get` where no module stands before it. */
+  /** The called names, computed lazily: `Users.get`, or `get` for an unqualified call. */
   calls?: readonly string[];
 }
 
 interface Outline {
-  /** Of no other outline. */
+  /** Unique among outlines, for use in memo keys. */
   readonly id: number;
   readonly source: SourceFile;
   readonly pieces: ReadonlyMap<string, Piece>;
   /** The statements that bring names from elsewhere: `import`, `use`, `alias … as:`, `defdelegate` and attributes. */
   readonly shared: string;
-  /** The modules in these, by their last parts. */
+  /** The last segments of the module names in `shared`. */
   readonly sharedNames: readonly string[];
   readonly sharedWords: Map<RegExp, boolean>;
-  /** Every part of a module's name in the file. */
+  /** Every capitalised word in the file: the possible segments of module names. */
   readonly parts: ReadonlySet<string>;
   readonly isMacro: boolean;
-  /** The names that it gives with `as:`. */
+  /** The aliases defined with `as:`. */
   readonly renamed: readonly string[];
 }
 
@@ -51,7 +51,7 @@ const byName = /\b([A-Z]\w*|__MODULE__),\s*:(\w+[?!]?),\s*\[/g;
 const prose =
   /(?:@(?:module|type)?doc (?:~[sS])?|~H)"""(?<!# ?@\w{3,9} (?:~[sS])?""")\r?\n[\s\S]*?(?:"""|$)|\n *# (?!.*netsplit)[^\n#"]*(?=\n)/g;
 
-/** Without documentation, templates and lines of comment, in which no call stands. What is addressed to Netsplit stays. */
+/** Strips documentation, `~H` templates and comment lines. Comments that mention `netsplit` are kept. */
 export const withoutProse = (text: string): string => text.replace(prose, '');
 
 let outlines = 0;
@@ -95,7 +95,7 @@ function hasPart({ source, parts }: Outline, part: string): boolean {
   return parts.has(part);
 }
 
-/** Of the linted file. */
+/** Returns the file's function names. Records no cache dependency, so use it only on the linted file. */
 export const functionsIn = (source: SourceFile): readonly string[] => [...outlineOf(source).pieces.keys()];
 
 export const defines = (source: SourceFile, name: string): boolean => pieceIn(outlineOf(source), name) !== undefined;
@@ -123,12 +123,12 @@ export interface Outlines {
   wrappersCalledIn(source: SourceFile): readonly { readonly source: SourceFile; readonly name: string }[];
 }
 
-/** Characters of a function that may be a wrapper. */
+/** The maximum length of a possible wrapper, in characters. */
 const shortText = 700;
 
 export function outlined(sources: Sources): Outlines {
   const { typing } = sources;
-  /** The answer about a file, or a piece of it. */
+  /** Memoizes a result about a file. A result about the edited file is not kept across edits. */
   const known = <Key, Answer>(table: Table<Key, Answer>, key: Key, { path }: SourceFile, work: () => Answer): Answer => {
     const memo = table.get(key);
     if (memo) return answerOf(memo);
@@ -139,7 +139,7 @@ export function outlined(sources: Sources): Outlines {
   };
 
   const around = typing.table<SourceFile, readonly Outline[]>('outlines around');
-  /** The files in which a function may stand that this one calls without its module: itself, what it imports, and what its macros do. */
+  /** Returns the outlines in which an unqualified call may resolve: this file, its imports, and those of the macros that it uses. */
   const outlinesAround = (source: SourceFile): readonly Outline[] =>
     known(around, source, source, () => {
       const found = new Set([source]);
@@ -160,7 +160,7 @@ export function outlined(sources: Sources): Outlines {
     );
 
   const homes = typing.table<string, readonly SourceFile[]>('homes in a file');
-  /** The files that `Users` may mean in this one. */
+  /** Returns the files that may define the module that `source` calls `last`, such as `Users`. */
   const homesFor = (source: SourceFile, last: string): readonly SourceFile[] =>
     known(homes, `${outlineOf(source).id} ${last}`, source, () => {
       const naming = outlinesAround(source).filter(({ isMacro }, at) => at === 0 || isMacro);
@@ -168,7 +168,7 @@ export function outlined(sources: Sources): Outlines {
       return isHere ? [source] : sources.homesEndingIn(last, (part) => naming.some((outline) => hasPart(outline, part)));
     });
 
-  /** By the text of a clause of the edited file: a keystroke changes one of them. */
+  /** The calls of the edited file, memoized by clause text, since a keystroke changes only one clause. */
   const typed = typing.table<string, readonly string[]>('calls in a clause');
   const callsInClause = (text: string, { path }: SourceFile): readonly string[] =>
     path === typing.path ? memoIn(typed, text, () => callsIn(withoutProse(text))) : callsIn(withoutProse(text));
@@ -186,9 +186,9 @@ export function outlined(sources: Sources): Outlines {
       }),
     );
 
-  /** By hops. */
+  /** The memos of `readAround`, indexed by `hops`. */
   const surroundings: Map<Piece, Memo<void>>[] = [];
-  /** Reads all that `reaches` may, for any word. One record of that is far smaller than one for each word. */
+  /** Records a dependency on everything that `reaches` may read, for any word. That is far smaller than one record per word. */
   function readAround(piece: Piece, hops: number): void {
     if (hops === 0) return;
     memoIn((surroundings[hops] ??= new Map()), piece, () => {
@@ -196,7 +196,7 @@ export function outlined(sources: Sources): Outlines {
     });
   }
 
-  /** By hops. */
+  /** The memos of `reaches` for a word, indexed by `hops`. */
   const answersFor = onceFor((_: RegExp): Table<Piece, boolean>[] => []);
   function reaches(piece: Piece, word: RegExp, hops: number): boolean {
     const answers = (answersFor(word)[hops] ??= typing.table(`reaches ${hops} ${word}`));
@@ -205,7 +205,7 @@ export function outlined(sources: Sources): Outlines {
     const work = (): boolean =>
       hops === 0 ? holds(piece, word) : reaches(piece, word, 0) || calleesOf(piece).some((callee) => reaches(callee, word, hops - 1));
     if (typing.path !== undefined || !piece.source.note) return known(answers, piece, piece.source, work);
-    // `readAround` has noted what it reads.
+    // `readAround` has already recorded the dependencies.
     const answer = work();
     answers.set(piece, answer ? yes : no);
     return answer;

@@ -1,4 +1,4 @@
-/** An inverted index from runs of four characters to the files that have them, so that a search does not visit every file. */
+/** An inverted index from 4-grams (runs of four characters) to files, so that a search does not visit every file. */
 
 import type { SourceFile } from './source-file';
 

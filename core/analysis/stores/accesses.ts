@@ -1,4 +1,4 @@
-/** The other calls of a project that read or write the same store, as far as constants tell. */
+/** Finds the other calls in a project that access the same store and key, by comparing constant arguments. */
 
 import { collect, enclosing, type FileFacts, fullNameOf, functionClauseOf } from '../../elixir/facts';
 import { libraryFunctionOf, splitName } from '../../libraries/functions';
@@ -8,13 +8,13 @@ import type { Code } from '../summaries/project-code';
 import type { Term } from '../summaries/summary';
 import { nounOfWrite } from './operations';
 
-/** What names a table or a kind of key: `:users`, `:user` of `{:user, id}`, `user:` of `"user:#{id}"`. */
+/** Returns the constant that identifies a table or a kind of key: `:users`, `:user` for `{:user, id}`, `user:` for `"user:#{id}"`. */
 function tagOf(term: Term | undefined): string | undefined {
   const tag = term?.constant ?? term?.template?.replace(/[{*].*/, '');
   return !tag || /^(?::nil|:true|:false|-?[\d.]+)$/.test(tag) ? undefined : tag;
 }
 
-/** Of the store and the key. A message to a server begins with its verb, and a write ends with its value. */
+/** Returns the tags of a call's store and key. Skips a server message, whose tag is only a verb, and the value argument of a write. */
 function tagsOf(site: CallSite): readonly (string | undefined)[] {
   const { calls, args } = stepAt(site);
   const isRow = args.at(-1)?.size !== undefined && calls.startsWith(':');
@@ -28,13 +28,13 @@ export function isWrite(site: CallSite): boolean {
   return verb !== 'update_counter' && nounOfWrite(verb.replace(/^dirty_|!$/, '')) !== undefined;
 }
 
-/** The calls of the same module that may be about the same store and key, and the call itself. Of an Ecto repository there are none. */
+/** Returns the calls into the same module that may access the same store and key, including this call. Empty for an Ecto repository. */
 export function accessesLike(code: Code, call: CallSite): readonly CallSite[] {
   const { module, name } = splitName(stepAt(call).calls);
   if (module === '' || libraryFunctionOf({ module, name })?.does.endsWith('rows')) return [];
   const tags = tagsOf(call);
   const isOwn = code.defines(module);
-  // Without a name, a table or a server of a library is that of one file.
+  // If a library's table or server has no constant name, only the calling module is searched.
   const store = tags[0]?.replace(/^:/, '');
   const files = isOwn ? code.filesNaming(module) : store === undefined ? undefined : code.filesWith([lastPart(store), lastPart(module)]);
   return (files?.flatMap(({ functions }) => functions) ?? code.functionsOf(call.function.module))
@@ -48,7 +48,7 @@ export function accessesLike(code: Code, call: CallSite): readonly CallSite[] {
     });
 }
 
-/** Whether both name the same store and key; where those are computed, whether they also stand in one module. */
+/** Whether both calls have the same store and key tags. If they have no tags, they must also be in the same module. */
 export function isSamePlace(a: CallSite, b: CallSite): boolean {
   const [ours, theirs] = [tagsOf(a), tagsOf(b)];
   const isNamed = ours.some((tag) => tag !== undefined);
@@ -58,7 +58,7 @@ export function isSamePlace(a: CallSite, b: CallSite): boolean {
 export const writesLike = (code: Code, write: CallSite): readonly CallSite[] =>
   accessesLike(code, write).filter((other) => isWrite(other) && isSamePlace(write, other));
 
-/** A call of each function that gives a field of that name to a changeset or an update. */
+/** Returns one call site in each function that passes this field to a changeset or an update. */
 export const writesOfField = (code: Code, field: string): readonly CallSite[] =>
   code
     .gather([`${field}:`], changedFieldsIn)

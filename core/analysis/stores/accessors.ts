@@ -1,4 +1,4 @@
-/** What the code of a getter and a setter shows: whether they use one key, and whether another process can reach their store. */
+/** Inspects the code behind a getter and a setter: whether they use the same key, and whether another process can reach their store. */
 
 import { callsAt, callsIn, type FileFacts, type FunctionClause, functionClauseOf, onceFor } from '../../elixir/facts';
 import { type Call, calledName, type Expr, onlyClauseOf, tupleItems } from '../../elixir/ir';
@@ -31,7 +31,7 @@ function mayBeEqual(a: Address, b: Address = ''): boolean {
   return typeof b === 'string' ? b === '' : a.length === b.length && a.every((item, at) => mayBeEqual(item, b[at]));
 }
 
-/** The library, the store and the key of a call. A server or unseen code may access any. */
+/** Returns the `[library, store, key]` that a call accesses, or the wildcard `''` for a server or unknown code. */
 function accessedBy(file: FileFacts, call: Call): Address {
   const [first, second] = call.args.map((arg) => definitionOf(file, arg));
   const address = (store?: Expr, key?: Expr): Address => [`${call.module}\n`, addressOf(file, store), addressOf(file, key)];
@@ -86,7 +86,7 @@ export function isThreadedValue(code: Code, file: FileFacts, { read, write }: Lo
 const mayShare = onceFor((clause: FunctionClause, file: FileFacts): boolean => {
   const names = callsIn(file, clause).map(calledName);
   const shares = /^(?:Task|Flow|:persistent_term|:ets)\b|\.(?:spawn|send|async|register|start_child|pmap)|[Pp]arallel/;
-  // One start may be that of the store itself. Beside another store, it may be a process that is given that store.
+  // A single `start` may create the store itself. Next to another store, it may start a process that receives that store.
   const made = names.filter((name) => /\.start|^:(?:atomics|counters)\.new$/.test(name));
   return names.some((name) => shares.test(name)) || (made.length > 1 && made.some((name) => name.includes('.start')));
 });
@@ -102,7 +102,7 @@ const unnamedStores = defineFlow('unnamed store', {
   crosses: ['result', 'caller', 'argument'],
 });
 
-/** Whether every caller creates the store without a name, and no function on the way to the write hands it to another process. */
+/** Whether every caller creates the store without a name, and no function on the path to the write may share it with another process. */
 export function isPrivateStore(code: Code | undefined, file: FileFacts, { write }: LostUpdate): boolean {
   const store = write.store ?? write.key;
   const origins = store && unnamedStores.into(file, store, code);

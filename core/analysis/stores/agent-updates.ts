@@ -39,18 +39,18 @@ export function isArgumentOf(file: FileFacts, e: Expr, clause: Clause): e is Var
 }
 
 interface Overwrite {
-  /** Absent for the whole state. */
+  /** Undefined if the whole state is overwritten. */
   readonly key?: Expr;
   readonly value: Expr;
 }
 
-/** `Agent.update(agent, Map, :put, [key, value])`. */
+/** Matches `Agent.update(agent, Map, :put, [key, value])`. */
 function putByName({ args: [, , name, given] }: Call): readonly Overwrite[] {
   const [key, value] = isAtom(name, 'put') && given?.kind === 'list' ? given.items : [];
   return key && value ? [{ key, value }] : [];
 }
 
-/** What the function sets without looking at the current state: all of it, or keys. */
+/** Returns the blind writes of an update function: the whole state, or the keys, that it sets without reading the current state. */
 function overwrittenBy(file: FileFacts, clause: Clause): readonly Overwrite[] {
   const isBlind = (value: Expr): boolean => ![...dependenciesOf(file, value)].some((e) => isArgumentOf(file, e, clause));
   const { body } = clause;
@@ -65,7 +65,7 @@ function overwrittenBy(file: FileFacts, clause: Clause): readonly Overwrite[] {
   return [{ key: (body.kind === 'call' && body.name === 'put_in' && key.kind === 'list' && key.items.at(-1)) || key, value }];
 }
 
-/** Whether the expression takes this key out of a map. */
+/** Whether the expression reads this key from a map. */
 function selects(file: FileFacts, e: Expr, key: Expr, { given }: Site): boolean {
   const name = key.kind === 'atom' ? key.value : key.kind === 'field' ? key.name : undefined;
   const isKey = (other: Expr | undefined) => other && sameValue(file, given((other.kind === 'list' && other.items.at(-1)) || other), key);
@@ -75,6 +75,6 @@ function selects(file: FileFacts, e: Expr, key: Expr, { given }: Site): boolean 
   return isKey(asked) ?? pathOf(file, e).some((step) => step.step === 'key' && step.key === name);
 }
 
-/** An agent that the function itself has started. */
+/** Whether the agent certainly originates from an `Agent.start` or `Agent.start_link` in this file. */
 const isStartedHere = (file: FileFacts, agent: Expr): boolean =>
   allOrigins(originsOf(file, agent), (o) => o.kind === 'call' && /^Agent\.start(?:_link)?$/.test(`${o.at.module}.${o.at.name}`));

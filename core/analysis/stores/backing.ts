@@ -1,4 +1,4 @@
-/** Where a function of the project keeps what it is given. */
+/** Classifies the storage behind a function, by following its calls down to libraries. */
 
 import type { Call } from '../../elixir/ir';
 import { clusterStores, modulesThat, splitName } from '../../libraries/functions';
@@ -11,8 +11,12 @@ import type { Step } from '../summaries/summary';
 import { nounOfRead, privateModules, serverModules } from './operations';
 
 /**
- * `server`: another process, node or system. `cast`: the same, without waiting. `table`: memory of this node. `private`: a file or the process
- * dictionary. `unknown`: code that cannot be followed. A pure function has none of them.
+ * The kinds of storage that a call touches. A pure function has none.
+ * - `server`: another process, node or system.
+ * - `cast`: like `server`, but the caller does not wait.
+ * - `table`: shared memory of this node, such as ETS.
+ * - `private`: a file or the process dictionary.
+ * - `unknown`: code that cannot be followed.
  */
 export type Backing = 'server' | 'cast' | 'table' | 'private' | 'unknown';
 
@@ -23,7 +27,7 @@ const keeping = new Set(['Agent', ':rpc', ':erpc', ...serverModules, ...modulesT
 const known = onceInCode<string, ReadonlySet<Backing>>();
 
 export function backingOf(code: Code, call: Asked, hops = depth): ReadonlySet<Backing> {
-  // A name without a module means something else in each module.
+  // An unqualified name resolves differently in each module, so the module is part of the key.
   const within = call.calls.includes('.') ? '' : call.within;
   return known(code, `${within} ${call.calls}/${call.arity} ${hops}`, () => {
     const own = backingOfLibrary(code, call);
@@ -60,16 +64,16 @@ const inCluster = searchFor(
     (isOfMnesia(calls) ? isReplicated(code) : !calls.startsWith(':global.') && clusterStores.test(calls)),
 );
 
-/** Mnesia keeps a table on the node that creates it, unless it is told otherwise. */
+/** Whether Mnesia tables may be replicated. By default a table exists only on the node that creates it. */
 const isReplicated = (code: Code): boolean =>
   !code.mentions('create_table') ||
   code.filesWith([/add_table_copy|extra_db_nodes|_copies(?::|,)\s*(?!\[(?:node|Node\.self)\(\)\])\S/]).length > 0;
 
-/** Whether the processes of several nodes would write the same data by this call. */
+/** Whether this call accesses data that all nodes share. */
 export const isSharedByNodes = (code: Code, call: CallSite): boolean =>
   isExternal(code, call) || libraryOf(code, stepAt(call))?.does.endsWith(' rows') || inCluster(code, call) !== undefined;
 
-/** Whether a call gets its answer from a store. What cannot be followed counts if it is asked about itself, or is named like a read. */
+/** Whether a call may read a store. Unknown code counts if it is the original call, is at the depth limit, or is named like a read. */
 export function readsStore(code: Code, call: Asked, hops = 2 * depth, seen = new Set<string>()): boolean {
   const key = `${call.within} ${call.calls}/${call.arity}`;
   if (seen.has(key)) return false;
@@ -89,7 +93,7 @@ export function isPureCall(code: Code, { module, name, args }: Call): boolean {
   return module === 'Money' || backingOf(code, { calls: `${module}.${name}`, arity: args.length }).size === 0;
 }
 
-/** Calls whose effect stays when the sides of a partition meet: on a database, another service or the machine. */
+/** Finds calls whose effects remain after a partition heals: on a database, another service or the host. */
 export const lastingEffects = searchFor(
   /./,
   (_, step) => hasEffect(step) || /^(?:File\.(?:write|rm|rename|cp)|System\.(?:cmd|shell))/.test(step.calls),

@@ -1,4 +1,4 @@
-/** What keeps a second process from writing between a read and the write that depends on it. */
+/** Finds the locks and transactions that stop another process from writing between a read and the write that depends on it. */
 
 import {
   ancestorsOf,
@@ -31,10 +31,10 @@ export interface Guard extends Place {
 }
 
 export interface Section {
-  /** The calls that may read the old value. None where it is handed in: then only the callers can protect it. */
+  /** The calls that may read the old value. Empty if it is a parameter, in which case only the callers can protect it. */
   readonly reads: readonly Expr[];
   readonly write: Call;
-  /** The write is a dirty operation, which a transaction of Mnesia does not cover. */
+  /** Whether the write is a dirty Mnesia operation, which a transaction does not protect. */
   readonly isDirty?: boolean;
   /** Whether a lock on rows of this schema protects the write. By default any does. `lock` is given if the write's own clause takes it. */
   readonly isProtectedBy?: ((schema: string, lock?: Expr) => boolean) | undefined;
@@ -51,7 +51,7 @@ export const guardAt = (file: FileFacts, e: Expr, message: string): Guard => ({
   range: e.kind === 'call' ? e.callee : e.range,
 });
 
-/** The lock that is held from the read to the write: around both, from before the read, or by every caller. */
+/** Returns a lock that is held from the read to the write: one that encloses both, is taken before the read, or is held by every caller. */
 export function lockOver(file: FileFacts, project: Around | undefined, section: Section): Guard | undefined {
   const { reads, write, isDirty = false } = section;
   const [code, clause] = [codeAround(file, project), functionClauseOf(file, write)];
@@ -64,7 +64,7 @@ export function lockOver(file: FileFacts, project: Around | undefined, section: 
   if (before) return guardAt(file, before, 'This lock is held from the read to the write.');
   const own = callSiteOf(file, write);
   const mayBeCalledUnseen = ({ function: fn }: CallSite): boolean => !fn.isPrivate && (!project || project.package !== undefined);
-  // A wrapper that is given its row is judged at each call, where the order of the read and the lock is in sight.
+  // Accept any lock for a wrapper that receives its row: it is checked again at each call, where the order of read and lock is visible.
   const asked = clause && reads.length === 0 && wrapperOf(clause.def, file) ? { reads, write, isDirty } : section;
   const caller =
     own &&
@@ -94,11 +94,11 @@ export function optimisticLockOf(code: Code, file: FileFacts, update: Call, row:
   return lock && guardAt(file, lock, 'With `optimistic_lock` the second of two updates fails.');
 }
 
-/** A lock that the code takes, to hold it for the rest of its transaction. */
+/** Returns the first expression in `body` that takes a `held` lock, directly or in its immediate callee. */
 export const lockTakenIn = (code: Code, file: FileFacts, body: Expr): Expr | undefined =>
   [...descendants(body)].find((e) => taken(code, file, e, 'held', 0).length > 0);
 
-/** A call around or before the write that only its name shows to be a lock or a transaction. It lowers the severity. */
+/** Returns a call around or before the write that is only named like a lock or transaction. Such a call just lowers the severity. */
 export function namedLockOver(file: FileFacts, write: Call): Call | undefined {
   const clause = functionClauseOf(file, write);
   return (
@@ -114,11 +114,11 @@ const namedLocksIn = onceFor((clause: Part, file: FileFacts) =>
   callsIn(file, clause).filter((call) => !plain.has(call.module ?? '') && isNamedLock(file, call)),
 );
 
-/** The calls that are given the code in which `e` stands, innermost first. */
+/** Returns the calls whose closure or `do` block contains `e`, innermost first. */
 const runnersOf = (file: FileFacts, e: Expr): readonly Call[] =>
   [...stepsUpFrom(file, e)].flatMap(([above, below]) => (above.kind === 'call' && /^(?:fn|block)$/.test(below.kind) ? above : []));
 
-/** What may take a lock in a clause, by the transaction around it. The calls of one function are one list, so that it is asked about once. */
+/** The expressions in a clause that may take a lock, by enclosing transaction. They are grouped by callee, so each is analysed once. */
 const candidatesIn = onceFor((clause: Part, file: FileFacts) => {
   const calleeOf = (e: Expr) =>
     e.kind === 'capture' || (e.kind === 'call' && !plain.has(e.module ?? '')) ? JSON.stringify(askedBy(file, e)) : undefined;
@@ -147,7 +147,7 @@ function isolates(code: Code, file: FileFacts, runner: Call, isDirty: boolean): 
   return kind ? kind === 'scoped' || (kind === 'mnesia' && !isDirty) : runsUnderLock(code, askedBy(file, runner), isDirty);
 }
 
-/** A store whose code is not in the project runs a function with both operations: that is its transaction. */
+/** Whether `runner` belongs to the same unknown dependency as the write. If so, it is assumed to be that store's transaction. */
 const isStoresOwn = (code: Code, runner: Call, write: Call): boolean =>
   runner.module !== undefined &&
   `${write.module}.`.startsWith(`${runner.module}.`) &&

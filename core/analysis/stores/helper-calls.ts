@@ -1,6 +1,6 @@
 /**
- * An operation at the calls of the function in which it stands. The solver finds the same races behind wrappers, but in a copy of the file, from which
- * no edit can be derived.
+ * Maps an operation inside a helper function to the helper's calls. Wrapper inlining finds the same races, but in a copy of the IR from
+ * which no edit can be derived.
  */
 
 import { callsIn, type FileFacts, type FunctionClause, functionClauseOf, groupBy, onceFor } from '../../elixir/facts';
@@ -8,11 +8,11 @@ import { type Call, calledName, type Expr } from '../../elixir/ir';
 import { parameterBehind } from '../values/bindings';
 import { localCallsOf } from '../values/data-flow';
 
-/** An operation, and the call that runs it: itself, or one of its helper. */
+/** An operation and the call that runs it: the operation itself, or a call of the helper that contains it. */
 export interface Site {
   readonly operation: Call;
   readonly call: Call;
-  /** What the call passes for an expression of the helper; any other stays as it is. */
+  /** Maps a parameter of the helper to this call's argument. Returns any other expression unchanged. */
   given(e: Expr): Expr;
 }
 
@@ -24,7 +24,7 @@ export function siteOf(file: FileFacts, operation: Call, call: Call): Site {
   return { operation, call, given };
 }
 
-/** A helper has one clause, and one such operation. */
+/** Returns the operation itself, plus the local calls of its function if that has one clause and only one such operation. */
 export function sitesOf(file: FileFacts, operation: Call): readonly Site[] {
   const own = functionClauseOf(file, operation);
   const isHelper = own?.def.clauses.length === 1 && callsByName(own, file).get(calledName(operation))?.length === 1;

@@ -1,4 +1,4 @@
-/** Copies of rows that each node keeps for itself, and what becomes of them when a row changes. */
+/** Analyses node-local caches of database rows, and whether they go stale when a row changes. */
 
 import { collect, groupBy } from '../../elixir/facts';
 import { apart } from '../../elixir/step-budget';
@@ -34,20 +34,19 @@ const cacheWords = [...wordsFor(modulesThat('clears cache')).filter((word) => wo
 const callsByName = /\b(?:GenServer|Agent)\.(?:call|cast|\w*update)[(\s]+(?:[A-Z@]|__)/;
 const defaultName = /(?:\\\\|\|\||:name,|:server,) (?:__MODULE__|@\w*(?:name|server))/;
 
-/** What stands in each file that changes a cache. */
+/** Triggers that match every file that changes a cache. */
 export const cacheTriggers = {
   words: [...cacheWords, 'GenServer', 'Agent'],
   pattern: new RegExp(String.raw`\b(?:${cacheWords.join('|')})\b|${callsByName.source}|${defaultName.source}`),
 };
 
-/** A call that does something to a cache. */
 interface Touch extends CallSite {
   readonly does: Doing;
 }
 
 const isChange = (call: { readonly does: Doing } | undefined): boolean => call?.does === 'fills cache' || call?.does === 'clears cache';
 
-/** The cache that a call changes, where its name is written in the code: `Cachex :users`, `Shop.Cache`. */
+/** Returns the id of the cache that a call changes, such as `Cachex :users` or `Shop.Cache`. Undefined if its name is not a constant. */
 export function cacheChangedBy(code: Code, site: CallSite): string | undefined {
   return isChange(libraryOf(code, stepAt(site))) ? cacheOf(code, site) : undefined;
 }
@@ -64,7 +63,7 @@ function cacheOf(code: Code, site: CallSite): string | undefined {
   return module === ':ets' && site.function.behaviour === 'GenServer' ? onlyTableOf(code, site.function.module) : undefined;
 }
 
-/** The table that a server has in its state, where it makes only one. */
+/** Returns the id of the ETS table that a server creates in `init`, if it creates exactly one. */
 function onlyTableOf(code: Code, module: string): string | undefined {
   const [made, other] = code.functionsNamed(`${module}.init`).flatMap(({ steps }) => steps.filter(({ calls }) => calls === ':ets.new'));
   const name = other ? undefined : made?.args[0]?.constant;
@@ -72,22 +71,22 @@ function onlyTableOf(code: Code, module: string): string | undefined {
 }
 
 interface Cache {
-  /** Every call in the project that names it. */
+  /** Every call in the project that accesses the cache by name. */
   readonly touches: readonly Touch[];
-  /** A call that gives it a time after which entries go: itself, or through a function that is given its name. */
+  /** A call that sets an expiry, directly or through a function that receives the cache's name. */
   readonly expiring: CallSite | undefined;
 }
 
-/** What a cache has of the database. To tell, the callers of all who fill it are read. */
+/** How a cache relates to the database. Costs more than `Cache`, because it reads the callers of every fill. */
 interface Contents extends Cache {
-  /** The functions that fill it, or read the rows for that. */
+  /** The functions that fill the cache, or read the rows that it is filled with. */
   readonly fillers: readonly Summary[];
-  /** The functions that look into it, themselves or through another one. */
+  /** The functions that read the cache, and their near callers in the same module. */
   readonly readers: ReadonlySet<Summary>;
-  /** Those of any module that look into it, and read the rows that are put there. */
+  /** The functions, in any module, that lead to a cache read and also load the rows that are cached. */
   readonly loaders: ReadonlySet<Summary>;
   readonly holdsRows: boolean;
-  /** Filled where a search in it found nothing: what is taken out comes back from the database. */
+  /** Whether the cache is filled on a miss, so that an evicted entry is loaded again. */
   readonly refills: boolean;
 }
 
@@ -100,7 +99,7 @@ function filesNaming(code: Code, name: string) {
   return /^[A-Z][\w.]*$/.test(written) ? code.filesNaming(written) : code.filesWith([lastPart(written)]);
 }
 
-/** The calls in a file by the constants that they are given, as an argument or as `name:`. */
+/** Indexes a file's calls by their constant arguments and `name:` options. */
 const callsByConstant = defineCallIndex('calls by constant', ({ args }) => {
   const given: string[] = [];
   for (const { constant, options } of args) {
@@ -112,7 +111,7 @@ const callsByConstant = defineCallIndex('calls by constant', ({ args }) => {
 
 const knownTouches = onceForSummary<ReadonlyMap<string | undefined, readonly Touch[]>>();
 
-/** By the name of their cache. */
+/** Returns a file's cache accesses, grouped by cache id. */
 const touchesIn = (code: Code, file: FileSummary) =>
   knownTouches(code, file, '', () => {
     const touches = collect(libraryCallsIn(file), (site): Touch | readonly Touch[] => {
@@ -127,7 +126,7 @@ function findCache(code: Code, name: string): Cache {
   const touches = collect(files, (file) => touchesIn(code, file).get(name) ?? []);
   const constant = name.slice(name.indexOf(' ') + 1);
   const naming = collect(files, (file) => callsByConstant(file, constant));
-  // A time that each use renews lets nothing expire that is in use.
+  // With a sliding expiry, an entry that is in use never expires.
   const slides = naming.some(
     (site) => stepAt(site).calls === ':ets.update_element' && stepAt(site).args[0]?.constant === constant && keepsTime(code, site),
   );
@@ -148,7 +147,7 @@ function findContents(code: Code, { touches, expiring }: Cache): Contents {
   const fills = touches.filter((touch) => touch.does === 'fills cache');
   const reads = touches.filter((touch) => touch.does === 'reads cache');
   const readers = new Set(collect(reads, (touch) => nearCallers(code, touch)));
-  // What is computed from its own entry counts something, and has at most its key from the rows of a caller.
+  // An entry computed from an ETS lookup is a counter. A caller's rows supply at most its key, so callers are not followed.
   const counts = fills.some((fill) => stepAt(fill).args.some(({ from }) => from.includes(':ets.lookup')));
   const rows = collect(fills, (fill) => rowsPutBy(code, fill, counts ? 0 : 3));
   const loading = new Set(rows.map(({ function: fn }) => fn));
@@ -168,7 +167,7 @@ const rowsPutBy = (code: Code, fill: CallSite, hops: number) =>
     ),
   );
 
-/** The calls, and those that lead to them, the nearest first. The clauses in `without` end a way. */
+/** Returns the sites and their transitive callers, nearest first. The walk stops at the clauses in `without`. */
 export const sitesAbove = (code: Code, sites: readonly CallSite[], hops = 6, without?: ReadonlySet<string>): readonly CallSite[] =>
   sitesLeadingTo(sites, {
     ...inProject(code),
@@ -176,7 +175,10 @@ export const sitesAbove = (code: Code, sites: readonly CallSite[], hops = 6, wit
     limits: { hops, functions: maxFunctions },
   });
 
-/** `cache_spec(:users, 5)`: a function that names the library without using the cache, and may make an expiry of its other arguments. */
+/**
+ * Matches a helper such as `cache_spec(:users, 5)`, which refers to the library without accessing the cache, so its other arguments may set
+ * an expiry.
+ */
 function isChildSpec(code: Code, site: CallSite, name: string): boolean {
   const [library = ''] = name.split(' ');
   const isUse = (step: Step): boolean =>
@@ -195,7 +197,7 @@ function nearCallers(code: Code, site: CallSite): readonly Summary[] {
   );
 }
 
-/** From here on whoever is shown the old row calls it a bug, not a delay; milliseconds. */
+/** In milliseconds. With a TTL this long, users see a stale row as a bug rather than a delay. */
 const tooLong = 3_600_000;
 
 const hasLimit = (site: CallSite): boolean =>
@@ -216,22 +218,22 @@ function storesTime(code: Code, site: CallSite): boolean {
   const used = [...names.map((name) => `${name}.__struct__`), ...steps.map(({ calls }) => calls)];
   if (used.some((name) => libraryFunctions.get(name)?.does === 'sets expiry')) return true;
   const sources = stepAt(site).args.flatMap((term) => sourcesOf(code, site, term, 1).filter(({ function: fn }) => fn.module === module));
-  // `defp now, do: System.monotonic_time()`
+  // Also accept a local helper such as `defp now, do: System.monotonic_time()`.
   return sources.some((each) => isClock(each) || calleesOf(code, each).some((fn) => fn.module === module && fn.steps.some(isClock)));
 }
 
-/** Whether the cache that a call changes is known, and keeps its entries for long. */
+/** Whether the changed cache is identified, and has no short expiry. */
 export function keepsEntries(code: Code, change: CallSite): boolean {
   const name = cacheOf(code, change);
   if (name === undefined || cacheNamed(code, name).expiring) return false;
-  // What its module fills without naming it is taken for the same cache.
+  // Fills of an unidentified cache in the same module are assumed to be of this one.
   const fills = (site: CallSite): boolean => libraryOf(code, stepAt(site))?.does === 'fills cache' && cacheOf(code, site) === undefined;
   return !code
     .functionsOf(change.function.module)
     .some((fn) => fn.steps.some((_, at) => fills({ function: fn, at }) && hasLimit({ function: fn, at })));
 }
 
-/** Whether entries go by themselves, or other nodes see them at once. */
+/** Whether the cache's entries expire, or are shared between nodes. */
 export function expires(code: Code, name: string): Answer {
   const use = code.moduleNamed(name)?.uses.find(({ module }) => usedCaches.includes(module));
   if (use && !isLocalCache(use.module, use.options.adapter))
@@ -241,14 +243,16 @@ export function expires(code: Code, name: string): Answer {
   return at ? { holds: true, because: 'Entries expire.', at } : { holds: false };
 }
 
-/** Whether nothing of the database is kept in it. */
+/** Whether the cache stores no database results. */
 export function holdsNoRows(code: Code, name: string): Answer {
   return contentsOf(code, name).holdsRows ? { holds: false } : { holds: true, because: 'It stores no database results.' };
 }
 
 export const rowsRead: ReadonlySet<Doing> = new Set(['reads rows']);
 
-/** The calls of whose answers a value is made, and where they stand: also in the functions that hand it in, or send it. */
+/**
+ * Returns the calls whose results flow into `term`, each with its enclosing function. Follows parameters and messages up to the callers.
+ */
 export function sourcesOf(code: Code, site: CallSite, term: Term | undefined, hops = 3): readonly { calls: string; function: Summary }[] {
   const passed = (caller: CallSite, parameter: number) => {
     const isSent = libraryOf(code, stepAt(caller))?.callback !== undefined;
@@ -261,7 +265,7 @@ export function sourcesOf(code: Code, site: CallSite, term: Term | undefined, ho
   }).flatMap((each) => each.from.flatMap((calls) => (typeof calls === 'string' ? { calls, function: each.site.function } : [])));
 }
 
-/** Whether other nodes change it as well: on a message that each of them takes, by a remote call, or again and again. */
+/** Whether other nodes also update their copy: on a message that each receives, by a remote call, or on a timer. */
 export function isRenewedElsewhere(code: Code, name: string, by?: readonly Touch[]): Answer {
   const unread = filesNaming(code, name).find(({ broken }) => broken);
   if (unread) return { holds: true, because: `${unread.path} names the cache and does not parse.` };
@@ -290,7 +294,7 @@ function heardFrom(code: Code, touch: Touch, cache: Contents): CallSite | undefi
   return someWay<CallSite>(touch, { ...inProject(code), stopAt, limits: { functions: maxFunctions } }).found;
 }
 
-/** Whether a message comes from outside of the process, or from its own timer again and again. */
+/** Whether the message may come from another process or, unless `onlyClears`, from the process's own timer. */
 function hears(code: Code, fn: Summary, message: string | undefined, onlyClears: boolean): boolean {
   const sent = message === undefined ? undefined : messagesToItself(code, fn.module).get(message);
   return !sent || (sent.has('repeats') && !onlyClears);
@@ -298,7 +302,7 @@ function hears(code: Code, fn: Summary, message: string | undefined, onlyClears:
 
 const ownMessages = onceForName<ReadonlyMap<string, ReadonlySet<Doing>>>();
 
-/** What the functions of a module send themselves, at once or by a timer. */
+/** Returns the constants that a module passes to sends and timers, which are assumed to be messages to itself. */
 export const messagesToItself = (code: Code, module: string): ReadonlyMap<string, ReadonlySet<Doing>> =>
   ownMessages(code, module, () => sentToItself(code, module));
 
@@ -316,7 +320,7 @@ const rowsWritten: ReadonlySet<Doing> = new Set(['changes rows', 'inserts rows']
 const rowsChanged: ReadonlySet<Doing> = new Set(['changes rows']);
 
 interface Write extends CallSite {
-  /** Those whose rows may be written. */
+  /** The schemas whose rows may be written. */
   readonly schemas: readonly string[];
   readonly onlyInserts: boolean;
 }
@@ -329,7 +333,7 @@ function writesIn(code: Code, fn: Summary): readonly Write[] {
     if (!does(code, step, rowsWritten, 2)) return [];
     const called = [...schemasOf(code, step, rowsWritten)];
     const here = called.length > 0 ? called : schemasNamed(code, fn.names);
-    // `user |> change(name: name) |> Repo.update()`: the module tells what its rows are.
+    // `user |> change(name: name) |> Repo.update()` names no schema, so fall back to all schemas that the module mentions.
     const schemas = here.length > 0 ? here : code.functionsOf(fn.module).flatMap((each) => schemasNamed(code, each.names));
     return [{ function: fn, at, schemas, onlyInserts: !does(code, step, rowsChanged, 2) }];
   });
@@ -352,7 +356,9 @@ function sweepTimerOf(code: Code, change: CallSite): CallSite | undefined {
   });
 }
 
-/** Whether no row is written where the cache is changed: in the same function, or in one that gets there. */
+/**
+ * Whether the cache is changed without a write to a cached schema, in the same clause or a caller. Also holds for a sweep on every node.
+ */
 export function changesAlone(code: Code, name: string, change: CallSite): Answer {
   const { touches, readers, loaders, refills, fillers } = contentsOf(code, name);
   const cached = new Set(fillers.flatMap((fn) => [...schemasIn(code, fn, rowsRead)]));

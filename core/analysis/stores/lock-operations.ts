@@ -1,4 +1,4 @@
-/** The operations that take a lock. A lock is known by what the code does, never by a name. */
+/** Recognises operations that take a lock, from library calls and SQL or Redis commands rather than from the project's function names. */
 
 import { ancestorsOf, enclosing, type FileFacts, parentOf, textOf } from '../../elixir/facts';
 import { type Call, calledName, type Expr, isAtom, keywordValue, stringValue, tupleItems } from '../../elixir/ir';
@@ -10,18 +10,18 @@ import { isLogged } from '../values/logging';
 import { isResultUsed } from '../values/result-branches';
 
 export interface Lock {
-  /** Who grants it. A `session` or a `transaction` is one of the database, and `node` is this node's memory or disk. */
+  /** The system that grants the lock. `session` and `transaction` are database locks; `node` is this node's memory or disk. */
   readonly keeper: 'session' | 'transaction' | 'redis' | 'service' | ':global' | 'mnesia' | 'library' | 'node';
-  /** `scoped`: while a function that it is given runs. `held`: until it is released. `watched`: a later write fails if another came first. */
+  /** `scoped`: held while a callback runs. `held`: held until released. `watched`: optimistic, so a later write fails on a conflict. */
   readonly form: 'scoped' | 'held' | 'watched';
-  /** It returns only once it has the lock. */
+  /** Whether the call blocks until it has the lock. */
   readonly waits?: boolean;
 }
 
-/** The lock that a call takes, or that a text requests. */
+/** Returns the lock that a call takes, or that a literal such as an SQL string requests. */
 export const lockOf = (file: FileFacts, e: Expr): Lock | undefined => (e.kind === 'call' ? lockOfCall(file, e) : lockOfText(file, e));
 
-/** Whether the function of a library runs the code that it is given under a lock, or in a transaction that isolates it. */
+/** Whether the library function runs its callback under a lock, or in an isolating transaction. */
 export const isScopedLock = (call: Named): boolean =>
   call.module === ':global' ? call.name === 'trans' : call.module !== ':ets' && doesAny(call, 'isolates');
 
@@ -33,7 +33,7 @@ function lockOfCall(file: FileFacts, call: Call): Lock | undefined {
   if (name === ':global.set_lock') return { keeper, form: 'held', waits: args.length < 3 || isAtom(args[2], 'infinity') };
   if (doesAny(call, 'takes lock')) return { keeper, form: 'held', waits: call.name === 'await' };
   if (lockCalls.test(name)) return { keeper: 'service', form: 'held' };
-  // A row that is inserted whatever the answer is only a default.
+  // If its result is ignored, `insert_new` only sets a default.
   if (name === ':ets.insert_new') return isResultUsed(file, call) ? { keeper: 'node', form: 'held' } : undefined;
   const hasNx = call.name.startsWith('set') && /Redi[sx]|Valkey/.test(module) && isAtom(keywordValue(args.at(-1), 'nx'), 'true');
   if (hasNx || /^set_?nx!?$/.test(call.name)) return { keeper: 'redis', form: 'held' };
@@ -49,7 +49,7 @@ const advisory = (text: string): Lock => ({
 
 const lockWords = /lock|FOR[ _]|ISOLATION|NX\b|WATCH|exclusive|acquire=|coordination|campaign/i;
 
-/** Quoted code is read as text. */
+/** Returns the lock that a string, sigil, atom or `quote` requests, judging by its source text. */
 function lockOfText(file: FileFacts, e: Expr): Lock | undefined {
   const text = /^(?:string|charlist|sigil|quote|atom)$/.test(e.kind) ? textOf(file, e.range) : '';
   const lock = lockWords.test(text) ? lockOfCommand(file, e, text) : undefined;
@@ -68,7 +68,7 @@ function lockOfCommand(file: FileFacts, e: Expr, text: string): Lock | undefined
   return isFile ? { keeper: 'node', form: 'held' } : undefined;
 }
 
-/** In SQL, or as the `lock` of a query, also through an attribute. */
+/** Whether the text is a row lock such as `FOR UPDATE`: in raw SQL, or as the `lock` of an Ecto query, possibly through an attribute. */
 function locksRows(file: FileFacts, e: Expr, text: string): boolean {
   const parent = parentOf(file, e);
   if (parent?.kind === 'pair' ? isAtom(parent.key, 'lock') : parent?.kind === 'call' && parent.name === 'lock')
@@ -80,7 +80,7 @@ function locksRows(file: FileFacts, e: Expr, text: string): boolean {
 
 const isForPeople = (file: FileFacts, e: Expr): boolean => isLogged(file, e) || enclosing(file, e, 'call')?.name === 'raise';
 
-/** Text in a pattern, a guard or a comparison is recognised by the code, not sent. */
+/** Whether the text is only compared against (in a pattern, guard or comparison) rather than sent as a command. */
 function isMatched(file: FileFacts, e: Expr): boolean {
   let inner = e;
   for (const outer of ancestorsOf(file, e)) {
@@ -93,7 +93,7 @@ function isMatched(file: FileFacts, e: Expr): boolean {
   return false;
 }
 
-/** A command whose reply is only matched against `{:ok, _}` does not tell who got the key. */
+/** Whether the command's reply is only matched against `{:ok, _}`, so the caller cannot know whether it got the key. */
 function ignoresReply(file: FileFacts, e: Expr): boolean {
   const call = [...ancestorsOf(file, e)].find(({ kind }) => kind === 'call');
   const use = call && parentOf(file, call);
@@ -114,7 +114,7 @@ function setsIfAbsent(file: FileFacts, e: Expr, text: string): boolean {
   return verb === 'SET' || ((verb === undefined || /^(?:NX|EX|PX)$/.test(verb)) && /"SET"/i.test(file.text));
 }
 
-/** A command that a table of commands, a key of a map or a sentence names is not sent. */
+/** Whether the command is only mentioned (in a list of command names, a map key or prose) rather than sent. */
 function isOnlyNamed(file: FileFacts, e: Expr): boolean {
   const parent = parentOf(file, e);
   if (parent?.kind === 'pair' && parent.key === e) return true;

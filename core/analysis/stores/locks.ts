@@ -14,12 +14,15 @@ import { lockOf } from './lock-operations';
 import { queryOf } from './queries';
 
 /**
- * `held`: from here until it is released or the transaction ends. `scoped`: while a function that it is given runs. `mnesia`: the same, but not for
- * dirty operations. `optimistic`: the write of this changeset fails if the row has changed. `release`: an `after` block, which may give a lock back.
+ * - `held`: from here until it is released or the transaction ends.
+ * - `scoped`: while a callback runs.
+ * - `mnesia`: like `scoped`, but does not protect dirty operations.
+ * - `optimistic`: writing this changeset fails if the row has changed.
+ * - `release`: an `after` block, which may release a lock.
  */
 export type LockKind = 'held' | 'scoped' | 'mnesia' | 'optimistic' | 'release';
 
-/** Stands in the text of each function that takes a lock. */
+/** A prefilter for the text of functions that take a lock. */
 const lockText = /lock|mutex|trans|isolat|activity|insert_new|FOR (?:NO KEY )?UPDATE|"(?:WATCH|(?:SET)?NX)"|:exclusive/i;
 
 export function lockKindOf(file: FileFacts, e: Expr): LockKind | undefined {
@@ -29,7 +32,7 @@ export function lockKindOf(file: FileFacts, e: Expr): LockKind | undefined {
   return lock && (lock.form !== 'scoped' ? 'held' : lock.keeper === 'mnesia' ? 'mnesia' : 'scoped');
 }
 
-/** The `Repo.transaction` that runs an expression, with which its row locks end. A query in a variable runs where that is used. */
+/** Returns the enclosing `Repo.transaction`, at whose end row locks are released. For a query in a variable, also looks at its uses. */
 export function transactionAround(file: FileFacts, e: Expr): Expr | undefined {
   const match = e.kind === 'string' ? enclosing(file, e, 'match') : undefined;
   const uses = match?.value.kind === 'call' && /^(?:from|lock)$/.test(match.value.name) ? usesOfPattern(file, match.pattern) : [];
@@ -71,7 +74,10 @@ export const locksOf = (code: Code, { module, name, arity }: Summary) =>
 
 const known = onceInCode<string, readonly string[]>();
 
-/** The scopes of such locks that a function of the project takes, within `hops` further calls. A `held` lock must outlast the call. */
+/**
+ * Returns the scopes of the locks of these kinds that the callee takes, within `hops` further calls. A `held` lock must outlast the call,
+ * unless `kinds` also includes `scoped`.
+ */
 export function locksBehind(code: Code, call: Asked, kinds: readonly LockKind[], hops = 2): readonly string[] {
   const { module } = splitName(call.calls);
   if (plain.has(module) || (module !== '' && !code.mayReach(call.calls, lockText, hops))) return [];
@@ -85,7 +91,7 @@ export function locksBehind(code: Code, call: Asked, kinds: readonly LockKind[],
   return known(code, key, () => [...new Set(calleesOf(code, call).flatMap(scopesIn))]);
 }
 
-/** Whether a function of the project runs the code that it is given under a lock, also one that a server of the project keeps. */
+/** Whether a project function runs its callback under a lock, including one implemented by a server of the project. */
 export function runsUnderLock(code: Code, runner: Asked, isDirty: boolean): boolean {
   if (locksBehind(code, runner, isDirty ? ['held', 'scoped'] : ['held', 'scoped', 'mnesia']).length > 0) return true;
   return calleesOf(code, runner).some(

@@ -26,7 +26,7 @@ export interface StoreAccess {
   readonly store?: Expr | undefined;
   /** Absent where the store holds one value. */
   readonly key?: Expr | undefined;
-  /** What is stored; absent in a read. */
+  /** The written value; undefined for a read. */
   readonly value?: Expr | undefined;
 }
 
@@ -36,10 +36,9 @@ export interface LostUpdate {
   readonly write: StoreAccess & { readonly value: Expr };
 }
 
-/** The reads and writes of one kind of store. */
 export type Api = readonly StoreAccess[];
 
-/** Reads and writes of the same place in the same function, where the written value is computed from the one read. */
+/** Pairs each write with an earlier read of the same store and key in its clause, from which the written value is computed. */
 export function lostUpdates(file: FileFacts, api: Api): readonly LostUpdate[] {
   const reads = groupBy(api, ({ call, value }) => (value ? undefined : functionClauseOf(file, call)));
   return api.flatMap(({ value, ...write }) => {
@@ -61,7 +60,7 @@ export function isWrittenByEveryNode(code: Code, file: FileFacts, write: Call): 
 export const namesThisNode = (file: FileFacts, write: Call): boolean =>
   [...dependenciesOf(file, write)].some((e) => e.kind === 'call' && mayComeFrom(file, e, 'this-node'));
 
-/** Whether the value is a changed form of what was read: not that again, a part of it, or a default in its place. */
+/** Whether the value modifies the result of `read`, rather than being that result, a part of it, or a default for it. */
 export function changesValue(file: FileFacts, value: Expr, read: Call): boolean {
   // An inlined getter has the range of its call, and its `{:ok, value}` is no change.
   const isReply = (e: Expr): boolean => tagOf(e) === 'ok' && contains(read.range, e.range);
@@ -82,7 +81,7 @@ export function* sumsOf(file: FileFacts, value: Expr, read: Call): Generator<Exp
   for (const e of dependenciesOf(file, value)) if ((isSum(e) || updatesWithSum(e)) && dependsOn(file, e, read)) yield e;
 }
 
-/** `Map.update!(account, :balance, &(&1 - amount))`. */
+/** Matches `Map.update!(account, :balance, &(&1 - amount))`. */
 const updatesWithSum = (e: Expr): boolean =>
   e.kind === 'call' &&
   /^update(?:!|_in)?$/.test(e.name) &&
@@ -101,7 +100,7 @@ export function sameOrAbsent(file: FileFacts, a: Expr | undefined, b: Expr | und
   return a && b ? sameValue(file, a, b) : a === b;
 }
 
-/** Something that depends on what was read, and is not just that again, is the value. */
+/** Whether the value depends on the read, and is not simply its result. */
 function isComputedFrom(file: FileFacts, value: Expr, read: Call): boolean {
   return resultsOf(definitionOf(file, value)).some((result) => result !== read && dependsOn(file, result, read));
 }

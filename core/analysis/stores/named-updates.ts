@@ -66,7 +66,7 @@ function updatesBy(file: FileFacts, writing: Operation): readonly NamedUpdate[] 
 
 const keyOfRecord = ({ via, args }: Operation): Expr | undefined => (via === 'function' ? args[0] : undefined);
 
-/** A function that uses its argument is an atomic update, and has no value to overwrite with. */
+/** Returns the value that an argument writes. Undefined for a function that uses its parameter, which is an atomic update. */
 function writtenValue(file: FileFacts, given: Expr): Expr | undefined {
   const clause = onlyClauseOf(given);
   if (!clause) return given.kind === 'fn' ? undefined : given;
@@ -76,7 +76,9 @@ function writtenValue(file: FileFacts, given: Expr): Expr | undefined {
 const isSameStore = (file: FileFacts, a: Operation, b: Operation): boolean =>
   a.via === b.via && a.module === b.module && sameOrAbsent(file, a.target, b.target);
 
-/** The read may have a default or options after the key, and a record that is saved whole carries its key. */
+/**
+ * Whether the read has the write's store and key. A default or options may follow the key, and a record saved whole contains its own key.
+ */
 function isSamePlace(file: FileFacts, { via, name, args, call }: Operation, place: readonly Expr[], value: Expr): boolean {
   if (via === 'raft' && name === 'query') return true;
   if (!place.every((key, at) => sameOrAbsent(file, key, args[at]))) return false;
@@ -91,7 +93,10 @@ function isSamePlace(file: FileFacts, { via, name, args, call }: Operation, plac
   return !!changed && dependsOn(file, changed, call) && isSumOf(file, value, call);
 }
 
-/** `get_balance` or `balance` goes with `set_balance`. Other names need a sum, and so does `update`, which may change other fields only. */
+/**
+ * Whether the names form a getter and setter pair, such as `get_balance` or `balance` with `set_balance`. A bare verb pairs with any noun
+ * only for a sum. `update` always needs a sum, since it may change only other fields.
+ */
 function isSameThing(reading: Operation, writing: Operation, isSum: boolean): boolean {
   const [read, written] = [nounOfRead(reading.name), nounOfWrite(writing.name)];
   if (nounOfWrite(reading.name) !== undefined || (writing.name.startsWith('update') && !isSum)) return false;
@@ -110,7 +115,7 @@ function isShared(code: Code, file: FileFacts, { reading, writing, place, write 
   const { via, module, named: call = writing.call } = writing;
   if (via !== 'function') return true;
   const isSum = isSumOf(file, write.value, reading.call);
-  // Settings are merged at start, by one process.
+  // Application settings are usually merged at startup by one process, so only counters are reported.
   if (/^(?:Application|:application)$/.test(module)) return isSum;
   const steps = code.functionsNamed(`${call.module}.${call.name}`).flatMap((callee) => callee.steps);
   if (!isSum && steps.some(({ calls }) => /^(?:Application\.put|:application\.set)_env$/.test(calls))) return false;
@@ -124,10 +129,10 @@ function isShared(code: Code, file: FileFacts, { reading, writing, place, write 
   const backing = backingOf(code, { calls: `${writing.isWrapped ? call.module : module}.${call.name}`, arity: call.args.length });
   const isHandedIn = write.store !== undefined && mayComeFrom(file, write.store, 'parameter', 'field');
   if (backing.has('server') || backing.has('cast')) return true;
-  // A table that is handed in mostly belongs to the process that hands it in.
+  // A table that is passed in usually belongs to the calling process.
   if (backing.has('table')) return !isHandedIn;
   if (backing.has('private') || !backing.has('unknown') || (isHandedIn && !isSum)) return false;
-  // What Erlang's libraries keep without a row that describes it belongs to a process or is a setting.
+  // An Erlang module that the library tables do not describe is assumed to hold per-process data or settings.
   if (module.startsWith(':') || (!first && !isSum && !storeNames.test(module) && nounOfWrite(writing.name) !== '')) return false;
   if (!first || /^(?:atom|alias|attribute|string|tuple)$/.test(first.kind) || isCalledForEffect(file, write.call)) return true;
   if (isConsumed(file, write.call)) return false;
@@ -139,7 +144,7 @@ const isStruct = (e: Expr): boolean => e.kind === 'variable' && /^(?:conn|assign
 
 const storeNames = /(?:Store|Storage|Cache|KV|Kv|DB|Redis|Server|Backend|Client)$|store|storage|cache|backend/;
 
-/** `cache = Cache.put(cache, key, value)`: a data structure, whose new version is the result. */
+/** Matches `cache = Cache.put(cache, key, value)`, which updates an immutable data structure rather than a shared store. */
 function isRebound(file: FileFacts, call: Call, container: Expr): boolean {
   const parent = parentOf(file, call);
   if (parent?.kind === 'pair') return container.kind === 'field';
@@ -148,7 +153,7 @@ function isRebound(file: FileFacts, call: Call, container: Expr): boolean {
   return [...descendants(parent.pattern)].some((e) => isVariable(e, name));
 }
 
-/** Its result is dropped, or matched against `:ok`. */
+/** Whether the call's result is discarded, or matched against an atom or `{:ok, …}`. */
 function isCalledForEffect(file: FileFacts, call: Call): boolean {
   return isStatement(file, call) || patternsAt(file, call).some((pattern) => pattern.kind === 'atom' || tagOf(pattern) === 'ok');
 }

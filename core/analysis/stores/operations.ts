@@ -14,14 +14,14 @@ export interface Operation {
   readonly via: 'function' | 'message' | 'rpc' | 'raft';
   /** The module as it is resolved, or else as it is written (`@store`); empty for a message and for an unknown import. */
   readonly module: string;
-  /** The server or node that is asked. */
+  /** The server or node that receives the request. */
   readonly target?: Expr | undefined;
   /** The function, or the tag of the message, without `!`. */
   readonly name: string;
   readonly args: readonly Expr[];
-  /** `call` is of a function of this file that does nothing but the operation. */
+  /** Set if `call` targets a function of this file whose whole body is the operation. */
   readonly isWrapped?: true;
-  /** The call of the wrapper that gives the operation its name, where `call` is that wrapper's inlined code. */
+  /** The original wrapper call that the name comes from, if `call` is that wrapper's inlined code. */
   readonly named?: Call;
 }
 
@@ -31,7 +31,7 @@ export const writeVerbs = 'put|set|write|store|save|insert|upsert|persist|update
 const reading = new RegExp(`^(?:${readVerbs})(?:_(\\w+))?$`);
 const writing = new RegExp(`^(?:${writeVerbs})(?:_(\\w+))?$`);
 
-/** What a read is of: `balance` for `get_balance`, empty for `get`, undefined for a name that is no read. */
+/** Returns the noun of a getter's name: `balance` for `get_balance`, empty for `get`, undefined if it is not a getter. */
 export const nounOfRead = (name: string): string | undefined => nounOf(reading, name);
 export const nounOfWrite = (name: string): string | undefined => nounOf(writing, name);
 
@@ -40,7 +40,7 @@ function nounOf(verbs: RegExp, name: string): string | undefined {
   return match ? (match[1] ?? '') : undefined;
 }
 
-/** Values that are passed around, and what belongs to one process. */
+/** Modules that are not shared stores: they work on immutable values or on one process's own resources. */
 export const privateModules: ReadonlySet<string> = new Set([
   ...plain,
   ...'Process File Module Macro Code System'.split(' '),
@@ -52,7 +52,10 @@ const judgedElsewhere = new Set(['Agent', ...libraries.flatMap(({ storesWithOwnR
 
 export const serverModules = [...servers, ':gen_statem'];
 
-/** What the call is by its own name, and what a function of the file that only passes its arguments on stands for. */
+/**
+ * Returns the ways to read a call as a store operation: the wrapper call that it replaced, itself, and the body of a local forwarding
+ * function.
+ */
 export function operationsOf(file: FileFacts, call: Call): readonly Operation[] {
   const [clause, other] = clausesCalledBy(file, call);
   const body = other ? undefined : clause?.body;

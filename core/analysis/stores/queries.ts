@@ -9,7 +9,10 @@ import { calledFunction } from '../values/data-flow';
 import { parameterAt } from '../values/flow/backward';
 import { each } from '../values/flow/parts';
 
-/** A function of another module may be out of sight. Its module (`maker`) and its first argument (`guess`) then stand in for its result. */
+/**
+ * Traces a query to its schema and filters. A remote function's code may be unavailable, so the schema is also guessed from its module
+ * (path `maker`) and its first argument (path `guess`).
+ */
 const origins = defineFlow<{ schema?: string | undefined; isGuess?: boolean; columns?: readonly string[] }>('schemas and columns', {
   crosses: ['result', 'caller'],
   stopAt: (file, e, [part]) => part === 'guess' && parameterAt(file, e) !== undefined,
@@ -30,7 +33,10 @@ const origins = defineFlow<{ schema?: string | undefined; isGuess?: boolean; col
   },
 });
 
-/** `columns` is undefined unless the whole query is in sight and only tests columns of one table for equality. */
+/**
+ * Returns a query's schema; `isSeen` is false for a guess. `columns` is undefined unless the whole query is known and only tests columns of
+ * one table for equality.
+ */
 export function queryOf(file: FileFacts, e: Expr | undefined, code?: Code) {
   const found = e ? origins.into(file, e, code).sources.map((source) => source.found) : [];
   const seen = found.flatMap(({ schema, isGuess }) => (schema && !isGuess ? schema : []));

@@ -1,4 +1,4 @@
-/** What one request leaves in the memory of its node, and the next one looks for. */
+/** Detects state that one request stores in its node's memory, and that a later request, perhaps on another node, needs. */
 
 import { functionsThat, namesOf } from '../../libraries/functions';
 import type { Doing } from '../../libraries/library';
@@ -14,7 +14,7 @@ const randomWords = new RegExp(namesOf(functionsThat('draws at random')).join('|
 
 const stem = (template = '') => template.replace(/[{*].*/, '');
 
-/** Whether no request depends on what another one has put there: one that looks for a key, and has no way to make the entry itself. */
+/** Whether no other request depends on the entry that `fill` stores. A request depends on it if it looks it up and cannot recreate it. */
 export function isAskedByNoRequest(code: Code, name: string, fill: CallSite): Answer {
   if (fill.function.steps.some(({ calls }) => calls === 'Process.monitor'))
     return { holds: true, because: 'The entry tracks a monitored process.' };
@@ -44,7 +44,7 @@ export function isAskedByNoRequest(code: Code, name: string, fill: CallSite): An
   return { holds: true, because: 'No request reads an entry that it cannot recreate.' };
 }
 
-/** Whether what is put there was drawn at random, as a code or a token is: no other node can know it. */
+/** Whether the stored entry has a random part, such as a code or token, which no other node can recompute. */
 export function isDrawn(code: Code, fill: CallSite): boolean {
   const { clause, args } = stepAt(fill);
   const draws = ({ calls }: { calls: string }) =>

@@ -7,7 +7,7 @@ import type { Code } from '../summaries/project-code';
 import { evaluate } from '../values/evaluation/evaluate';
 import { keyOf, lookUp, type Value } from '../values/evaluation/value';
 
-/** `cache` is as in `Cachex :users`. A routed cache whose name is computed may be this one. */
+/** Whether the cache, given by an id such as `Cachex :users`, may be routed. A routed cache with a computed name matches any id. */
 export function isRouted(code: Code, cache: string): boolean {
   const [, module, name] = /^(\S+) :?(.*)/.exec(cache) ?? [];
   if (module !== cacheStart.module) return false;

@@ -1,4 +1,4 @@
-/** Whether only one process at a time gets to a write. */
+/** Decides whether only one process at a time can reach a write. */
 
 import { collect, type FileFacts, fullNameOf, functionClauseOf } from '../../elixir/facts';
 import { type Expr, tupleItems } from '../../elixir/ir';
@@ -15,22 +15,21 @@ import { comesOnlyFrom } from '../values/origins';
 import { writesLike, writesOfField } from './accesses';
 import { isSharedByNodes } from './backing';
 
-/** Helpers for tests and benchmarks that are compiled with the production code. */
+/** Whether the function is a test or benchmark helper that is compiled with the production code. */
 export const isTestSupport = ({ module, path }: Summary): boolean =>
   /(?:^|\.)(?:Test(?:Support|Helpers?|Utils?)|Bench(?:marks?)?)(?:\.|$)/.test(module) || /test_support\//.test(path);
 
-/** The entries in production, and through the project's own behaviours. */
+/** Returns the production entry points that reach the call, also following dispatch through the project's own behaviours. */
 export const writersOf = (code: Code, call: CallSite): readonly Entry[] =>
   entriesOf(code, call)
     .flatMap((entry) => dispatchersOf(code, entry))
     .filter(({ function: fn }) => !isTestSupport(fn) && !fn.path.endsWith('.exs'));
 
-/** A write, and what it is of. */
 export interface Written {
   readonly call: CallSite;
-  /** Of a row in the database. */
+  /** The written field, if the write is to a database row. */
   readonly field?: string | undefined;
-  /** Its key holds the name of the node. */
+  /** Whether the write depends on the local node's name, so that each node is assumed to write its own key. */
   readonly isOfNode?: boolean;
 }
 
@@ -53,13 +52,13 @@ function serverOf(code: Code, [first, ...others]: readonly Entry[]): Server | un
 }
 
 /**
- * Whether every production call chain starts at boot, in the one server that there is, or in the server of the key that is written. Of data that nodes
- * share that must be the only one in the cluster.
+ * Whether every production call chain starts at boot, in a server with a single instance, or in the server that owns the written key. For
+ * data that nodes share, that server must be unique in the cluster.
  */
 export function isRunByOneServer(code: Code, { call, field, isOfNode }: Written): Answer {
   const all = writersOf(code, call);
   const isShared = !isOfNode && isSharedByNodes(code, call);
-  // Nodes that boot together do race for what they share.
+  // Startup code counts for shared data, because nodes that boot together race for it.
   const entries = isShared ? all : all.filter((entry) => !isBoot(entry));
   if (entries.length === 0)
     return all.length > 0 ? { holds: true, because: 'Only application startup reaches this code.' } : { holds: false };
@@ -81,7 +80,7 @@ export function isRunByOneServer(code: Code, { call, field, isOfNode }: Written)
   return { holds: true, because: `Only ${module} reaches this code, and ${how}.`, at: server.entries[0].through[0] ?? call };
 }
 
-/** `Process.register(self(), :name)` raises in every process but one. */
+/** Whether the clause has already run `Process.register(self(), :name)`, which raises in every process but one. */
 function hasRegistered(site: CallSite): boolean | undefined {
   const own = stepAt(site);
   if (runsElsewhere(own)) return false;
@@ -90,17 +89,17 @@ function hasRegistered(site: CallSite): boolean | undefined {
   return site.function.steps.slice(0, site.at).some(registers) || undefined;
 }
 
-/** The callback that runs the call on every node, where only one server does and the nodes share what it writes. */
+/** Returns the entry point if the call writes shared data and is run only by a server that has an instance on every node. */
 export function writerOnEveryNode(code: Code, call: CallSite): Entry | undefined {
   const server = isSharedByNodes(code, call) ? serverOf(code, writersOf(code, call)) : undefined;
   return server?.instances?.per === 'node' ? server.entries[0] : undefined;
 }
 
-/** A server that calls something named like a lease may work on one node only. The name lowers a finding, and silences none. */
+/** Whether the server calls something named like a lease, and so may be active on one node only. This only lowers the severity. */
 export const mayAskWhoLeads = (code: Code, { function: fn }: Entry): boolean =>
   stepsIn(code, fn.module).some(({ calls }) => namesLease(calls));
 
-/** Whether every caller gives its own pid for this parameter of the function, which is the key. */
+/** Whether every caller passes its own pid as the key. `key` is the index of that parameter. */
 export function isKeyedByCallers(code: Code, call: CallSite, key: number): Answer {
   const start = { site: call, argument: -1 };
   const handedOn = ({ site, argument }: typeof start) => (argument < 0 ? key : stepAt(site).args[argument]?.parameter);
@@ -116,21 +115,23 @@ export function isKeyedByCallers(code: Code, call: CallSite, key: number): Answe
   return found ? { holds: true, because: 'Every caller writes under its own pid.', at: (path.at(-2) ?? found).site } : { holds: false };
 }
 
-/** The arguments that are `self()`, or a tuple with it: where the call stands, and their index. */
+/** Returns `"<call offset> <argument index>"` for each argument that is `self()` or a tuple containing it. */
 const ownPidsIn = (file: FileFacts): readonly string[] =>
   collect(file.exprs, (e) => {
     const isOwn = (arg: Expr) => [arg, ...tupleItems(definitionOf(file, arg))].some((part) => comesOnlyFrom(file, part, 'self'));
     return e.kind === 'call' && !isInTask(file, e) ? e.args.flatMap((arg, at) => (isOwn(arg) ? `${e.callee.start} ${at}` : [])) : [];
   });
 
-/** A captured function that takes arguments is a handler, which runs later. */
+/**
+ * Whether the path runs from an `Application` callback. A path through a capture with parameters does not count: that handler runs later.
+ */
 const isBoot = ({ kind, function: fn, through }: Entry): boolean =>
   kind === 'callback' && fn.behaviour === 'Application' && through.map(stepAt).every(({ args, arity }) => args.length === arity);
 
 /** Whether an argument of the write before its value comes from the state, the last parameter of the callback. */
 function isKeyedByState({ function: fn, through }: Entry, write: CallSite): boolean {
   const { calls, args } = stepAt(write);
-  // A whole row, or a command, has the key in it.
+  // If the argument is a whole row or a command, it contains the key.
   let sources = [
     ...(args.length === 1 || /command!?$/.test(calls) ? args : args.slice(0, -1)).flatMap(({ from }) => from),
     args.at(-1)?.first,

@@ -1,4 +1,4 @@
-/** What is lost when an update is: something of value, a statistic, or a copy that is made again. */
+/** Classifies what a lost update puts at stake: something valuable, a statistic, or a copy that is rebuilt anyway. */
 
 import { type FileFacts, functionClauseOf, moduleOf } from '../../elixir/facts';
 import { type Call, descendants, type Expr } from '../../elixir/ir';
@@ -22,7 +22,7 @@ export type Valuable = 'money' | 'payment' | 'stock' | 'tokens' | 'attempts' | '
 
 export type Stake =
   | { readonly kind: Valuable }
-  /** With the place that shows it. */
+  /** `at` locates the evidence. */
   | { readonly kind: 'statistic' | 'copy'; readonly at: Place };
 
 const valuables: readonly (readonly [Valuable, RegExp])[] = [
@@ -38,10 +38,10 @@ export const valuableIn = (words: readonly string[]): Valuable | undefined =>
 
 const statisticWords = /^(?:stats|statistics?|metrics?|telemetry|analytics|histogram|latency|latencies|timings)$/;
 
-/** `total_tokens` and `lifetime_spend` add up what has happened; nobody spends them. */
+/** Words for running totals such as `total_tokens` and `lifetime_spend`, which are never spent. */
 const tallyWords = /^(?:total|lifetime|cumulative|input|output|prompt|completion|usage|purchased|earned)$/;
 
-/** What is at stake in a field of a row that a call adds to or takes from. */
+/** Classifies a database field that `write` increments or decrements. */
 export function stakeOfField(code: Code, file: FileFacts, write: Call, field: string, isMoney: boolean): Stake | undefined {
   const words = wordsIn(field);
   const named = valuableIn(words);
@@ -60,7 +60,9 @@ const supplyWords = /^(?:qty|quantity|available|remaining|hand|points)$/;
 const recordsFailure = (file: FileFacts, write: Call): boolean =>
   [...dependenciesOf(file, write)].some((e) => e.kind === 'pair' && e.key.kind === 'atom' && hasWord(e.key.value, /^errors?$/));
 
-/** Whether the function takes from a supply or from a field that it has checked, or adds to one up to a limit in the same row. */
+/**
+ * Whether the field is a bounded amount: the clause subtracts from a supply or a field it has checked, or compares it with another field.
+ */
 function isLimited(file: FileFacts, write: Call, field: string): boolean {
   const all = [...descendants(functionClauseOf(file, write)?.clause ?? write)];
   const isField = (e: Expr): boolean => (e.kind === 'field' || e.kind === 'variable') && e.name === field;
@@ -72,7 +74,7 @@ function isLimited(file: FileFacts, write: Call, field: string): boolean {
   );
 }
 
-/** What is at stake in a value that is read from a store and written back. */
+/** Classifies a value that is read from a store and written back. */
 export function stakeOfValue(code: Code, file: FileFacts, read: Call, write: Call, value: Expr | undefined): Stake | undefined {
   const words = wordsAround(file, read, write);
   const valuable = valuableIn(words);
@@ -91,7 +93,7 @@ export function stakeOfValue(code: Code, file: FileFacts, read: Call, write: Cal
   if (!refill && !mayBeStatistic) return kept;
 
   const readers = accesses.filter((other) => !isWrite(other) && !takesNoValue.test(lastPart(stepAt(other).calls)));
-  // What so many read is not followed.
+  // Too many readers to trace.
   if (readers.length > maxFunctions) return kept;
   const own = fateOf(code, reading, writes);
   const fates = readers.map((other): readonly [CallSite, Fate] => [other, fateOf(code, other, writes)]);
@@ -100,10 +102,10 @@ export function stakeOfValue(code: Code, file: FileFacts, read: Call, write: Cal
   const sinks = fates.flatMap(([other, { reported, shown }]) =>
     isSamePlace(reading, other) || isWhole(other) ? (reported ?? shown ?? []) : [],
   );
-  // Of the commands that one function sends, the others may be about any key.
+  // If one function both reads and writes, as `Redix.command` does, its other calls may concern any key.
   const sink = own.reported ?? (stepAt(reading).calls === stepAt(writing).calls ? undefined : sinks[0]);
   if (isNamed) return { kind: 'statistic', at: sink ?? placeOf(writing) };
-  // A number that is drawn and then shown, as that of a ticket is, must not come twice.
+  // A counter whose value is shown right away, such as a ticket number, must be unique, so it is not a statistic.
   const isFollowed = !own.shown && !own.escapes && fates.every(([, { escapes }]) => !escapes);
   return sink && isFollowed ? { kind: 'statistic', at: sink } : kept;
 }
@@ -113,11 +115,11 @@ const isTiming = (file: FileFacts, value: Expr): boolean =>
 
 const takesNoValue = /^(?:new|del|dirty_delete|clear|start|stop|create|whereis|info|member|init|child_spec|wait|transaction)/;
 
-/** It reads all keys of the store. */
+/** Whether the call reads across all keys of the store. */
 const isWhole = (site: CallSite): boolean =>
   /^(?:tab2list|to_map|to_list|all|select|match_object|foldl)$/.test(lastPart(stepAt(site).calls));
 
-/** The words of both calls, of the names that the value has between them, and of their function and module. */
+/** Returns the words in the names of both calls, the read's constant arguments, the variables in between, and the function and module. */
 function wordsAround(file: FileFacts, read: Call, write: Call): readonly string[] {
   const between = [...dependenciesOf(file, write)].filter((e) => e.kind === 'variable' && dependsOn(file, e, read));
   const place = [...read.args, ...read.args.map((arg) => definitionOf(file, arg))].flatMap((arg) => [...descendants(arg)]);
@@ -137,14 +139,14 @@ const rowsRead: ReadonlySet<Doing> = new Set(['reads rows']);
 const rowsWritten: ReadonlySet<Doing> = new Set(['changes rows', 'inserts rows']);
 const repeating: ReadonlySet<Doing> = new Set(['repeats']);
 
-/** The value is what the database answers now; the old one only says what to ask for. */
+/** Returns the database query that produces the written value, if any. The old value then only selects what to load. */
 function reloadOf(code: Code, file: FileFacts, value: Expr): CallSite | undefined {
   const made = value.kind === 'call' ? value : callBehind(file, value);
   const site = made && !plain.has(made.module ?? '') ? callSiteOf(file, made) : undefined;
   return site && does(code, stepAt(site), rowsRead, 2) && !does(code, stepAt(site), rowsWritten, 2) ? site : undefined;
 }
 
-/** A call that makes the value again: at intervals, or from the database on a miss, or at any time if that is written together with the copy. */
+/** Returns a call that rebuilds the value: periodically, from the database on a miss, or from the database for a write-through cache. */
 function refillOf(code: Code, reading: CallSite, writing: CallSite, accesses: readonly CallSite[]): CallSite | undefined {
   // The store is the database itself.
   if (does(code, stepAt(reading), rowsRead, 2) && does(code, stepAt(writing), rowsWritten, 2)) return undefined;

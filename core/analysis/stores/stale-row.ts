@@ -1,4 +1,4 @@
-/** Where a row that was read too early does its harm: the first use of a contested column on its way to the update. */
+/** Locates the cause of a race on a stale row: the first use of a conflicting column between the read and the update. */
 import { callsIn, exprsIn, type FileFacts, type FunctionClause, functionsIn, parentOf } from '../../elixir/facts';
 import { type Call, descendants, type Expr, isAtom } from '../../elixir/ir';
 import { lineStarts, positionAt } from '../../text/positions';
@@ -13,16 +13,16 @@ interface Line {
   readonly line: number;
 }
 
-/** What a failing race saw. */
+/** The read and the update that a failing race recorded. */
 interface StaleRow {
-  /** The line that reads the row, or with `isArgument` one in the function that is given it. */
+  /** The line that reads the row or, if `isArgument`, a line of the function that receives the row. */
   readonly read: Line;
   readonly isArgument: boolean;
   readonly columns: readonly string[];
   readonly update: Line;
 }
 
-/** What a function does with the row. */
+/** A function's first use of a conflicting column, and whether the function reaches the update. */
 interface Way {
   readonly use: Line | undefined;
   readonly updates: boolean;
@@ -30,7 +30,10 @@ interface Way {
 
 const mostHops = 5;
 
-/** Undefined if the way to the update is not found, or uses no column. Callers that only hand the row on have the same answer. */
+/**
+ * Returns the first use of one of the columns, or undefined if there is none or no path to the update is found. Callers that only pass the
+ * row on get the same result.
+ */
 export function firstUseOf(code: Code, { read, isArgument, columns, update }: StaleRow): Line | undefined {
   const starts = new Map<string, readonly number[]>();
   function lineOf({ path, text }: FileFacts, offset: number): Line {
@@ -53,7 +56,7 @@ export function firstUseOf(code: Code, { read, isArgument, columns, update }: St
       );
       const onward = ways.find(({ updates }) => updates);
       if (onward) return { use: use ?? onward.use, updates: true };
-      // A helper that only checks the row may be shared by functions that each need their own cure.
+      // Use the call's line, not the helper's: a helper that only checks the row may be shared by functions that each need their own fix.
       if (ways.some((way) => way.use)) use ??= lineOf(file, e.callee.start);
     }
     return { use, updates: false };
@@ -71,7 +74,7 @@ export function firstUseOf(code: Code, { read, isArgument, columns, update }: St
 
 const partsOf = (pattern: Expr | undefined): readonly Expr[] => (pattern ? [...descendants(pattern)] : []);
 
-/** `row.stock`, or the key in a pattern that takes the row: `%{stock: stock}`. */
+/** Matches `row.stock`, and `%{stock: stock}` as a pattern for the row. */
 function usesColumn(file: FileFacts, e: Expr, columns: readonly string[], isRow: (subject: Expr) => boolean): boolean {
   if (e.kind === 'field') return columns.includes(e.name) && isRow(e.subject);
   if (e.kind !== 'map' || !e.pairs.some(({ key }) => columns.some((column) => isAtom(key, column)))) return false;

@@ -1,4 +1,4 @@
-/** What becomes of a value that was read: whether a decision depends on it, or it is only reported. */
+/** Traces how a value read from a store is used: whether a decision depends on it, or it is only reported. */
 
 import { ancestorsOf, collect, type FileFacts, functionClauseOf, isInGuard } from '../../elixir/facts';
 import { type Call, callsBelow, descendants, type Expr, isAtom } from '../../elixir/ir';
@@ -14,25 +14,25 @@ import type { Part } from '../values/flow/parts';
 import { hasWord } from '../values/name-words';
 
 export interface Fate {
-  /** It is compared or tested, and more than a number or a log line depends on that. */
+  /** Where the value is compared or tested, with more than a number or a log line depending on the outcome. */
   decides?: Place;
-  /** It is logged, or emitted as a metric. */
+  /** Where the value is logged or emitted as a metric. */
   reported?: Place;
-  /** It is put into a page or a response. */
+  /** Where the value is put into a page or a response. */
   shown?: Place;
-  /** It gets to code that is not followed. */
+  /** Set if the value reaches code that is not followed. */
   escapes?: true;
 }
 
 const reachOf = defineOnward<Fate>('fates', { to: fateAt });
 
-/** The fate of what a call returns, in its callers and in what it is handed to. The calls in `writes` store it again. */
+/** Returns how the result of `read` is used, across callers and callees. Ignores the calls in `writes`, which store it back. */
 export function fateOf(code: Code, read: CallSite, writes: readonly CallSite[]): Fate {
   const { sinks, isOpen } = reachOf(code, placeOf(read), writes.map(placeOf));
   return Object.assign(isOpen ? { escapes: true as const } : {}, ...[...sinks].reverse());
 }
 
-/** Where the project decides by a field of that name, of whichever row. */
+/** Returns a place where a decision depends on a field with this name, in any struct or map. */
 export const decisionByField = (code: Code, field: string): Place | undefined =>
   code.gather([field], decidingFieldsIn).find(({ name }) => name === field)?.at;
 
@@ -45,12 +45,12 @@ const decidingFieldsIn = (file: FileFacts) =>
     return sinks.flatMap(({ found: { decides } }) => (decides ? { name, at: decides } : [])).slice(0, 1);
   });
 
-/** A field that is tested for `nil` or matched decides nothing about its number. */
+/** Like `usageAt`, but a truthiness test or a pattern match is not a decision on the field's numeric value. */
 const ofField: Onward<Fate> = {
   to(file, use) {
     const { kind, by, e } = use;
     if (kind === 'test' || kind === 'pattern') return kind === 'test' ? [] : boundIn(file, by);
-    // `limit - row.used` is what is left, wherever that is compared.
+    // `limit - row.used` computes a remaining quota, which counts as a decision wherever it is compared.
     return by.kind === 'binary' && by.operator === '-' && by.right === e ? { decides: placeIn(file, by.range) } : fateAt(file, use);
   },
 };
@@ -59,7 +59,7 @@ const isPlain = ({ module }: Call): boolean => module !== undefined && (plain.ha
 
 const placeIn = ({ path }: FileFacts, { start, end }: Range): Place => ({ path, range: { start, end } });
 
-/** `0 ->`, `[{_, 0}] ->`, `true ->`. */
+/** Whether the pattern matches a specific integer or boolean: `0 ->`, `[{_, 0}] ->`, `true ->`. */
 const testsValue = (pattern: Expr): boolean =>
   [...descendants(pattern)].some((e) => e.kind === 'integer' || (e.kind === 'atom' && /^(?:true|false)$/.test(e.value)));
 
@@ -83,7 +83,7 @@ function fateAt(file: FileFacts, { kind, by, e }: Use): Fate | readonly Part[] |
   if (/^(?:compare|lt\?|gt\?|gte\?|lte\?|negative\?|positive\?)$/.test(by.name)) return decidedBy(by);
   if (reports(by) || shows(by)) return { [reports(by) ? 'reported' : 'shown']: placeIn(file, by.callee) };
   if (by.name === 'send' || !isPlain(by)) return undefined;
-  // `Enum.map(rows, fn {_, count} -> … end)`
+  // Follow the result, and the parameters of callbacks: `Enum.map(rows, fn {_, count} -> … end)`.
   return [
     [by, []],
     ...by.args
@@ -92,7 +92,10 @@ function fateAt(file: FileFacts, { kind, by, e }: Use): Fate | readonly Part[] |
   ];
 }
 
-/** The `if` that a test is for, where its branches only compute a number or report: `if count > 0, do: total / count, else: 0`. */
+/**
+ * Returns the `if` whose condition contains `test`, if its branches only compute a value or log: `if count > 0, do: total / count, else:
+ * 0`.
+ */
 function harmlessBranchOn(file: FileFacts, test: Expr): Expr | undefined {
   const branch = isInGuard(file, test) ? undefined : [...ancestorsOf(file, test)].find(({ kind }) => kind !== 'binary' && kind !== 'unary');
   if (branch?.kind !== 'if' || branch.condition.range.end < test.range.end) return undefined;

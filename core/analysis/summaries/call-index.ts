@@ -1,11 +1,11 @@
-/** The calls in a file by a key. Whoever looks one up has read only the functions in which such calls stand. */
+/** Indexes a file's calls by key. For the cache, a lookup depends only on the functions that contain a matching call. */
 
 import { onceFor } from '../../elixir/facts';
 import { defineQuestion } from '../sources/file-queries';
 import type { CallSite, FileSummary, Step } from './summary';
 import { partsIn, sourceOfSummary, withoutPlaces } from './summary-reads';
 
-/** The calls are in the order of the summary. */
+/** Returns the file's calls with this key, in summary order. */
 export type CallIndex = (file: FileSummary, key: string) => readonly CallSite[];
 
 export function defineCallIndex(name: string, keysOf: (call: Step) => readonly string[]): CallIndex {

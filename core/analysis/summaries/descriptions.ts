@@ -1,4 +1,4 @@
-/** What a rule needs of one module or function and no summary says. Each file describes its own, as plain data. */
+/** Lets a rule compute its own per-module or per-function data that summaries lack, and look it up from other files. */
 
 import { type FileFacts, type FunctionDef, findModule, functionsIn, type ModuleDef } from '../../elixir/facts';
 import type { Call } from '../../elixir/ir';
@@ -33,7 +33,7 @@ export function perFunction<Data>(file: FileFacts, describe: (def: FunctionDef) 
   }));
 }
 
-/** What `find` says of a module or function. A module of the asking file wins over another of that name. */
+/** Returns the data that `find` computed for a module or function. A module in `from` takes precedence over another with the same name. */
 export function described<Data>(
   from: FileFacts,
   code: Code | undefined,
@@ -46,7 +46,7 @@ export function described<Data>(
   return all?.find((each) => each.name === name && each.module === module && each.minArity <= arity && arity <= each.arity)?.data;
 }
 
-/** What `find` says under the name `Module.function`, in the files that may define the module. */
+/** Runs `find` on the files that may define the module, and returns the items whose name is `Module.function`. */
 export function gatherNamed<Item extends { readonly name: string }>(code: Code, name: string, find: Find<Item>): readonly Item[] {
   return code.gatherAt(splitName(name).module, find).filter((each) => each.name === name);
 }

@@ -6,13 +6,16 @@ import { step } from '../../elixir/step-budget';
 import { functionsThat, namesOf } from '../../libraries/functions';
 import type { Code } from './project-code';
 
-/** Where a field of the module's process state (or of maps it builds) is set, by name: `%{s | f: v}`, `Map.put`, struct literals, `assign`. */
+/**
+ * Returns the values that the module around `within` assigns to any field of this name: `%{s | f: v}`, `Map.put`, struct literals,
+ * `assign`.
+ */
 export function fieldWrites(file: FileFacts, within: Expr, name: string): readonly Expr[] {
   const module = moduleOf(file, within);
   return module ? fieldWritesIn(file, module, name) : [];
 }
 
-/** Where a field is set in a module of the file. */
+/** Like `fieldWrites`, for a given module. */
 export function fieldWritesIn(file: FileFacts, module: ModuleDef, name: string): readonly Expr[] {
   return writesIn(module, file).get(name) ?? [];
 }
@@ -69,7 +72,7 @@ export const patternIds = onceFor((file: FileFacts): ReadonlySet<number> => {
   const ids = new Set<number>();
   for (const e of pending) {
     step();
-    // What is pinned is read.
+    // A pinned variable is a read, not a pattern.
     if (!ids.has(e.id) && e.kind !== 'unary') for (const part of children(e)) pending.push(part);
     ids.add(e.id);
   }

@@ -1,4 +1,4 @@
-/** While somebody types in a file and it does not parse, the other files see it as it last did. */
+/** While a file that is being edited does not parse, other files use the summary of its last version that did. */
 
 import { onceFor } from '../../elixir/facts';
 import { changeBetween, type Range } from '../../text/positions';
@@ -7,7 +7,7 @@ import { type FileSummary, summarise } from './summary';
 
 const mended = onceFor((source: SourceFile, earlier: SourceFile) => moved(earlier.derived(summarise), earlier.text, source.text));
 
-/** Its places are those of the text as it is now. */
+/** Returns the current summary or, if that is broken, the last good one with its offsets adjusted to the current text. */
 export function lastGoodSummary(source: SourceFile): FileSummary {
   const own = source.derived(summarise);
   const { earlier } = source;

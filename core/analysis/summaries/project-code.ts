@@ -1,4 +1,4 @@
-/** All code of a project, summarised file by file where somebody asks for it. */
+/** `Code`: the interface through which rules query other files. Files are parsed and summarised on demand. */
 
 import { collect, type FileFacts, onceFor, type Part } from '../../elixir/facts';
 import type { Expr } from '../../elixir/ir';
@@ -27,7 +27,7 @@ import { type Wrapper, wrappersIn } from './wrappers';
 
 export { partsOf, type Words };
 
-/** What a function finds in one file. It is kept with the file, so the function must be the same one each time, and depend on nothing else. */
+/** Extracts plain data from one file. Results are cached per file and function, so define it at the top level, with no other inputs. */
 export type Find<Item> = NoInfer<Derive<readonly Plain<Item>[]>> & Derive<readonly Item[]>;
 
 /** Data without IR and without functions. */
@@ -39,56 +39,59 @@ type Plain<Data> = Data extends Expr | Part | ((...args: never) => unknown)
       ? ReadonlyMap<string, Plain<Item>>
       : { readonly [Key in keyof Data]: Plain<Data[Key]> };
 
-/** The code that runs: without tests. */
+/** Queries over a project's code. Searches skip test files. */
 export interface Code {
-  /** Of its dependencies, to choose among the rows of a library. */
+  /** The dependency versions, which select among version-specific entries of the library tables. */
   readonly versions: Versions | undefined;
   readonly typing: Typing;
   moduleNamed(name: string): ModuleSummary | undefined;
   functionsOf(module: string): readonly Summary[];
-  /** The functions of that name: one, or several with different arities. */
+  /** Returns the summaries of `Module.function`, one per arity. */
   functionsNamed(name: string): readonly Summary[];
-  /** The full names of the functions of the project that a name may stand for in a module, through `import` or `use`. */
+  /** Resolves an unqualified name in module `within` to the full names of project functions, also through `import` or `use`. */
   meaningsOf(name: string, within: string): readonly string[];
-  /** Whether `Module.function` may get to a word within so many calls: told by the texts alone, so that no file is parsed for it. */
+  /** Whether `Module.function` may lead to code that matches `word` within `hops` calls. Uses only text, so it parses no file. */
   mayReach(name: string, word: RegExp, hops: number): boolean;
-  /** The same of a function in a file. */
+  /** Like `mayReach`, for a function given by its file and unqualified name. */
   readonly mayReachFrom: MayReach;
-  /** Not for a rule's `check`: for the linter, on the other side of a wrapper, and for edits. Whoever reads it depends on the whole text of that file. */
+  /**
+   * Returns another file's IR, for the linter's wrapper handling and for edits. Do not use it in a rule's `check`: the cached result would
+   * depend on that file's whole text.
+   */
   factsAt(path: string): FileFacts | undefined;
-  /** The wrappers `Module.function`: one, or several with different arities. */
+  /** Returns the wrappers named `Module.function`, one per arity. */
   wrappersNamed(name: string): readonly Wrapper[];
   /** Whether `wrappersCalledIn` has to parse another file. */
   mayCallWrappers(source: SourceFile): boolean;
-  /** The wrappers of other files that a file may call, told by its text. */
+  /** Returns the wrappers in other files that this file may call, judging by its text. */
   wrappersCalledIn(source: SourceFile): readonly Wrapper[];
-  /** The files that may call the function: where it stands, and those that name it with its module, however they do. */
+  /** Returns the files that may call the function: its own, and those that refer to it in any form. */
   filesCalling(callee: Pick<Summary, 'module' | 'name' | 'isPrivate'>): readonly FileSummary[];
   /** The files that may name the module, in the order of their paths. */
   filesNaming(module: string): readonly FileSummary[];
-  /** Whether another file names the module, in comments aside. */
+  /** Whether code outside the module mentions its name. Comment lines do not count. */
   isNamedElsewhere(module: string): boolean;
   /** Whether the function may be called by its name: `get "/stock", StockController, :show`, `module.show()`, `{Task, &Stock.load/0}`. */
   isNamedAsValue(module: string, name: string): boolean;
-  /** Whether the word stands in the text of any file. */
+  /** Whether the text of any file contains the word, even in a comment. */
   mentions(word: string): boolean;
-  /** The files in whose text all the words stand, in the order of their paths. */
+  /** Returns the files that contain all the words, sorted by path. */
   filesWith(words: Words): readonly FileSummary[];
-  /** What a function finds in each of these files. */
+  /** Runs `find` on each file that contains all the words, and concatenates the results. */
   gather<Item>(words: Words, find: Find<Item>): readonly Item[];
-  /** The same of the files that may define a module. */
+  /** Runs `find` on the files that may define the module. */
   gatherAt<Item>(module: string, find: Find<Item>): readonly Item[];
-  /** The same of the files that call `Module.function`. */
+  /** Runs `find` on the files that call `Module.function`. */
   gatherCalling<Item>(name: string, find: Find<Item>): readonly Item[];
-  /** The same of one file. */
+  /** Runs `find` on one file. */
   gatherIn<Item>(path: string, find: Find<Item>): readonly Item[];
-  /** Whether the project has the module, be it only for tests. */
+  /** Whether the project defines the module, even if only in a test file. */
   defines(module: string): boolean;
   /** Where `Module.function` is called. */
   callsTo(name: string): readonly Place[];
-  /** Whether it is called, or stands in a file that does not parse. */
+  /** Whether `Module.function` is called, or is mentioned in a file that does not parse. */
   mayCall(name: string): boolean;
-  /** Whether code has this atom, key or module, in comments aside: `inconsistent_database`. */
+  /** Whether code, as opposed to a comment, contains this atom, key or module, such as `inconsistent_database`. */
   names(word: string): boolean;
 }
 
@@ -115,7 +118,7 @@ export function codeOf(sources: Sources, versions?: Versions): Code {
     });
 
   const expanded = typing.table<string, readonly FileSummary[]>('expansions');
-  /** What macros of the project define in a module. */
+  /** Returns summaries of the functions that the project's macros inject into a module. */
   const expansionsIn = (name: string): readonly FileSummary[] =>
     memoIn(expanded, name, () => {
       const found = find(name);
@@ -139,7 +142,7 @@ export function codeOf(sources: Sources, versions?: Versions): Code {
     versions:
       versions &&
       ((name, version) => {
-        // They can change while the sources stay.
+        // Versions can change without a source edit, so results that depend on them must not be kept across edits.
         noteFleeting();
         return versions(name, version);
       }),
@@ -187,7 +190,7 @@ export function codeOf(sources: Sources, versions?: Versions): Code {
   };
 }
 
-/** The calls as they are written. The steps of a summary also have captures and child specifications. */
+/** The explicit calls of a file, by name. Unlike a summary's steps, they exclude captures and child specifications. */
 const calleesIn = ({ calls, broken }: FileFacts) => ({
   broken,
   ranges: Object.fromEntries([...calls].map(([name, all]) => [name, all.map(({ callee }) => callee)])),
@@ -195,7 +198,7 @@ const calleesIn = ({ calls, broken }: FileFacts) => ({
 
 const withMacro = defineSearch('has a macro', () => (source) => hasMacro(source.text));
 
-/** Without the functions that the module overrides. */
+/** Summarises the functions that a module gets from its `use`s, except those that it overrides. */
 function expansionsOf({ module: { name, inherited }, home }: Module, sources: Sources): readonly FileSummary[] {
   if (inherited.length === 0) return [];
   for (const file of home.note ? sources.where(withMacro) : []) file.note?.(wholeText);
@@ -208,8 +211,8 @@ function expansionsOf({ module: { name, inherited }, home }: Module, sources: So
 }
 
 /**
- * Atoms, keys and modules that the file mentions; atoms of Erlang modules without their colon. In quoted code, which has no facts,
- * and in files that do not parse, every word counts: what is not here is not in the file.
+ * Returns the atoms, keys and modules that the file mentions; Erlang modules without their colon. In quoted code, which has no IR, and in
+ * files that do not parse, every word counts, so that no name is missed.
  */
 function namesIn(file: FileFacts): ReadonlySet<string> {
   const found = new Set<string>();
@@ -235,22 +238,22 @@ function namesIn(file: FileFacts): ReadonlySet<string> {
   return found;
 }
 
-/** Answers about a thing that hold for one state of a project. */
+/** Creates a memo whose entries last for one state of a project. */
 export function onceInCode<About, Answer>(): (code: Code, about: About, answer: () => Answer) => Answer {
   const answersFor = onceFor((_: Code) => new Map<About, Memo<Answer>>());
   return (code, about, answer) => memoIn(answersFor(code), about, answer);
 }
 
 /**
- * The same for answers that follow from the name and the code alone. These are kept while another file is edited than those that they read, so they
- * must not hold `code`.
+ * Creates a memo for results that depend only on `name` and the project's code. An entry survives edits to a file that it did not read, so
+ * it must not retain `code`.
  */
 export function onceForName<Answer>(): (code: Code, name: string, answer: () => Answer) => Answer {
   const answersFor = onceFor((code: Code): Table<string, Answer> => code.typing.table(answersFor));
   return (code, name, answer) => memoIn(answersFor(code), name, answer);
 }
 
-/** The same for answers about a function or a file; `detail` names all else that they depend on. */
+/** Like `onceForName`, keyed by a function or file summary. `detail` must encode every other input. */
 export function onceForSummary<Answer>(): (code: Code, fn: Summary | FileSummary, detail: string, answer: () => Answer) => Answer {
   const known = onceForName<Answer>();
   return (code, fn, detail, answer) =>
@@ -265,7 +268,7 @@ const numberOf = onceFor((_: object) => numbered++);
 
 const alone = onceFor((file: FileFacts) => codeOf(aloneIn(file)));
 
-/** The code of the project; of the file where that is all there is. */
+/** Returns the project's `Code` or, without a project, one that contains only this file. */
 export function codeAround(file: FileFacts, project: { readonly code: Code } | undefined): Code {
   return project?.code ?? alone(file);
 }

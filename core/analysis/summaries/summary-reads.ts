@@ -1,4 +1,4 @@
-/** A summary is read in parts, so that an edit to one function, or code that only moves, leaves alone those who read other parts. */
+/** Records fine-grained cache dependencies on summaries, so that editing one function, or moving code, invalidates only its readers. */
 
 import { type FileFacts, type FunctionDef, functionsIn, groupBy, onceFor } from '../../elixir/facts';
 import { apart } from '../../elixir/step-budget';
@@ -10,7 +10,7 @@ import { type FileSummary, type ModuleSummary, type Summary, summarise, summaris
 
 const fullName = ({ module, name }: Summary): string => `${module}.${name}`;
 
-/** The summary, whose places note that they are read. */
+/** Wraps a summary so that accessing a function's `places` records a dependency on them. */
 const withNotedPlaces = onceFor((summary: FileSummary, { note }: SourceFile): FileSummary => {
   if (!note) return summary;
   const functions = summary.functions.map((fn): Summary => {
@@ -31,7 +31,7 @@ const withNotedPlaces = onceFor((summary: FileSummary, { note }: SourceFile): Fi
   return { ...summary, functions };
 });
 
-/** Notes no read: the caller does. */
+/** Returns a file's summary and an index by function name. Records no dependency: the caller must. */
 export const partsIn = onceFor((source: SourceFile) => {
   const summary = withNotedPlaces(
     unrecorded(() => lastGoodSummary(source)),
@@ -54,7 +54,7 @@ const allFunctions = defineQuestion('functions', (source) => withoutPlaces(parts
 const oneModule = defineQuestion('module', moduleCalled);
 const allModules = defineQuestion('modules', (source) => [partsIn(source).summary.modules, partsIn(source).summary.broken]);
 
-/** The functions `Module.function` of a file: one, or several with different arities. */
+/** Returns the file's summaries of `Module.function`, one per arity. */
 export function functionsCalled(source: SourceFile, name: string): readonly Summary[] {
   source.note?.(oneFunction, name);
   return called(source, name);
@@ -72,10 +72,10 @@ export function moduleIn(source: SourceFile, name: string): ModuleSummary | unde
 
 const owners = new WeakMap<FileSummary, SourceFile>();
 
-/** Of what `summaryIn` has returned. */
+/** Returns the file of a summary that came from `lazySummaryOf`. */
 export const sourceOfSummary = (file: FileSummary): SourceFile | undefined => owners.get(file);
 
-/** The file is parsed only if more than its path is read. */
+/** Returns a summary that parses the file, and records a dependency, only when a property other than `path` is read. */
 export const summaryIn = onceFor((source: SourceFile): FileSummary => {
   const after = (question: typeof allModules): FileSummary => {
     source.note?.(question);
@@ -116,7 +116,7 @@ export function asRewriteOf(written: FileFacts, copy: FileFacts, changed: readon
   return sharingSourceWith(written, copy);
 }
 
-/** The summary of the file that is looked at, as it is now: also where it does not parse. */
+/** Returns the summary of the file's current text. Unlike `lastGoodSummary`, it never falls back to an earlier version. */
 export function summaryOf(file: FileFacts): FileSummary {
   const rewrite = rewrites.get(file);
   if (rewrite) return rewrite();

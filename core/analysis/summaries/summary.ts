@@ -1,4 +1,4 @@
-/** What each function of a file does, as plain data: whom it calls, with what, and under what. Made once from the IR, which it does not hold. */
+/** Function summaries: each function's calls, their arguments and their enclosing blocks. They are plain data and do not retain the IR. */
 
 import { collect, exprsIn, type FileFacts, type FunctionClause, type FunctionDef, type ModuleDef } from '../../elixir/facts';
 import { type Call, children, type Expr, keywordValue, pairsOf, type Try } from '../../elixir/ir';
@@ -18,7 +18,7 @@ export interface FileSummary {
   readonly path: string;
   readonly functions: readonly Summary[];
   readonly modules: readonly ModuleSummary[];
-  /** It does not parse in full, or is too complex: functions and calls may be missing. */
+  /** Whether the file has a syntax error or is too complex, so that functions and calls may be missing. */
   readonly broken: boolean;
 }
 
@@ -27,9 +27,9 @@ export interface ModuleSummary {
   readonly behaviours: readonly string[];
   readonly imports: ModuleDef['imports'];
   readonly inherited: ModuleDef['inherited'];
-  /** Its fields are rows of a database. */
+  /** Whether the module is a database schema. */
   readonly schema: boolean;
-  /** Any of its functions may be called by a module that it uses or whose behaviour it has. */
+  /** Whether the module has an unknown `use` or behaviour, which may call any of its functions. */
   readonly hasUnknownCallbacks: boolean;
   /** `use Module`, with its options where they are constants. */
   readonly uses: readonly { readonly module: string; readonly options: Options }[];
@@ -42,68 +42,71 @@ export interface Summary {
   readonly arity: number;
   readonly minArity: number;
   readonly isPrivate: boolean;
-  /** `GenServer.handle_info/2`. */
+  /** The callback that the function implements, such as `GenServer.handle_info/2`. */
   readonly callback?: string;
-  /** Whose callback it is, or counts as. */
+  /** The behaviour that calls the function: declared, or inferred from its arity or a parameter such as `conn`. */
   readonly behaviour?: string;
-  /** What each parameter of each clause begins with: `:refresh`, or `:DOWN` of `{:DOWN, ref, …}`; undefined where it may be anything. */
+  /** The tag that each parameter of each clause matches: `:refresh`, or `:DOWN` for `{:DOWN, ref, …}`. Undefined for any other pattern. */
   readonly heads: readonly (readonly (string | undefined)[])[];
-  /** In the order of the text. */
+  /** The function's calls, clause by clause. Calls in arguments come before the call that receives them. */
   readonly steps: readonly Step[];
-  /** Modules that it names, where it calls them or otherwise. */
+  /** The Elixir modules that the function mentions, except `utilityModules`. */
   readonly names: readonly string[];
-  /** What it answers, where that is always the same. */
+  /** The return value, if the function has only one and it is a constant or a string template. */
   readonly answer?: Term;
-  /** Where its name stands, and each of `steps`: apart, so that code which only moves changes nothing else. */
+  /** The ranges of the name and of each step. Kept separate, so that moving code leaves the rest of the summary unchanged. */
   readonly places: { readonly name: Range; readonly steps: readonly Range[] };
 }
 
 /** A call that the function makes. */
 export interface Step {
-  /** `Cachex.del`, `Shop.Tenants.update`. */
+  /** The callee, such as `Cachex.del` or `Shop.Tenants.update`. */
   readonly calls: string;
   readonly arity: number;
   readonly args: readonly Term[];
-  /** What runs it, outermost first: the functions that are given the code in which it stands, and of a `try` `catch` if it takes exits, `rescue` if errors. */
+  /**
+   * The enclosing constructs, outermost first: functions whose callback or block contains the call, `catch` for a `try` that catches exits,
+   * and `rescue` for one that handles errors.
+   */
   readonly under: readonly string[];
-  /** A lock that lets everybody in, or a transaction that is none. Nothing counts as under it. */
+  /** Whether the call is a lock or transaction that excludes nobody. Such a call never appears in `under`. */
   readonly isIneffectiveLock?: boolean | undefined;
-  /** The module in which it stands: that says what a name without a module means. */
+  /** The calling module, for resolving an unqualified name. */
   readonly within?: string;
-  /** Index of the clause in which it stands. */
+  /** The index of the function clause that contains the call. */
   readonly clause: number;
 }
 
 /** A call in a function of the project. */
 export interface CallSite {
   readonly function: Summary;
-  /** Index of the step in `by`. */
+  /** The index into `function.steps`. */
   readonly at: number;
 }
 
-/** A value, as far as it can be said without the code around it. */
+/** An abstract description of an argument or return value. */
 export interface Term {
-  /** An atom, a module, a number or a text; of a tuple its first element. */
+  /** The value if it is an atom, module, number or string. For a tuple, its first element. */
   readonly constant?: string;
-  /** The index of the parameter that it is. */
+  /** The parameter's index, if the value is a parameter of the function. */
   readonly parameter?: number;
-  /** A text of which some is only known when it runs, with `*` there; `{0}` is the first parameter, `{id}` the `id` of something: `room:{id}:*`. */
+  /** An interpolated string, such as `room:{id}:*`. `{0}` is the first parameter, `{id}` an `.id` field, and `*` any other dynamic part. */
   readonly template?: string;
-  /** Of a tuple: how many items it has, and the parameter that is the first. */
+  /** The size of a tuple. `first` is the parameter index of its first element, if that is a parameter. */
   readonly size?: number;
   readonly first?: number;
-  /** The parameters and the answers of functions that it is made of. */
+  /** The inputs of the value: parameter indexes, and the names of functions whose results it uses. */
   readonly from: readonly (number | string)[];
-  /** The function of another module whose answer it is, and the module of a struct that is written out. */
+  /** The remote function whose result this is. `struct` is the module of a struct literal. */
   readonly answerOf?: string;
   readonly struct?: string;
-  /** Of a keyword list. */
+  /** The entries of a keyword list, or of the options at the end of a tuple that a closure returns. */
   readonly options?: Options;
-  /** It names something by its id and says nothing else about it: `{:changed, user.id}`. */
+  /** Whether a tuple or map carries only ids and constants, and no other data: `{:changed, user.id}`. */
   readonly onlyNames?: boolean;
 }
 
-/** Constants by key; undefined for another value. */
+/** Option values by key; undefined if the value is not a constant. */
 export type Options = Readonly<Record<string, string | undefined>>;
 
 export function summarise(file: FileFacts): FileSummary {
@@ -175,7 +178,7 @@ function behaviourOf({ def, clause }: FunctionClause): string | undefined {
   return byArity ?? (def.callback && splitName(def.callback).module) ?? clause.patterns.map(behaviourTaking).find(Boolean);
 }
 
-/** The behaviour whose callbacks are known by such a parameter: `conn`. */
+/** Infers a behaviour from a parameter that is typical of its callbacks, such as `conn`. */
 export function behaviourTaking(pattern: Expr | undefined): string | undefined {
   if (pattern?.kind === 'match') return behaviourTaking(pattern.pattern) ?? behaviourTaking(pattern.value);
   const named = pattern?.kind === 'map' ? pattern.struct : pattern;
@@ -184,7 +187,7 @@ export function behaviourTaking(pattern: Expr | undefined): string | undefined {
 
 const byParameter = new Map([...knownBehaviours].flatMap(([name, { takes }]) => Object.values(takes ?? {}).map((each) => [each, name])));
 
-/** What the file does outside of its functions, as one without a name: in a script, and in `get "/stock" do … end` of a router. */
+/** Summarises the code outside functions as one function with an empty name: a script, or a router's `get "/stock" do … end`. */
 function ofScript(file: FileFacts): Summary {
   const steps: Step[] = [];
   const ranges: Range[] = [];
@@ -199,7 +202,7 @@ function ofScript(file: FileFacts): Summary {
   return { path: file.path, module: '', name: '', arity: 0, minArity: 0, isPrivate: true, heads: [[]], steps, names: [], places };
 }
 
-/** Modules whose functions do nothing that a rule asks for but to run the functions that they are given. */
+/** Modules with no effects that matter to rules, apart from running callbacks. Summaries omit their calls, except a few such as `send`. */
 export const plain: ReadonlySet<string> = new Set([
   ...'Access Atom Base Date DateTime Enum Float Integer IO Kernel Keyword List Logger Map MapSet NaiveDateTime'.split(' '),
   ...'Path Range Regex Stream String Time Tuple URI'.split(' '),
@@ -208,7 +211,7 @@ export const plain: ReadonlySet<string> = new Set([
 
 const imported = new Map(functionsWhere(({ isImported }) => isImported).map((full) => [splitName(full).name, full]));
 
-/** `App.Store.get`; `repo.get` of a variable, `endpoint.subscribe` of `socket.endpoint`, and `?.get` of what has no name. */
+/** Returns the callee's name: `App.Store.get`, `repo.get` on a variable, `endpoint.subscribe` on `socket.endpoint`, otherwise `?.get`. */
 function nameOf({ module, receiver, name }: Call): string {
   if (module !== undefined) return `${module}.${name}`;
   if (!receiver) return imported.get(name) ?? name;
@@ -287,7 +290,7 @@ function addCapture({ module, name, arity, range }: Expr & { kind: 'capture' }, 
   if (module !== undefined && !plain.has(module)) add({ calls: `${module}.${name}`, arity, args: [], under }, range);
 }
 
-/** The function that a call is given by its name: `:erpc.multicall(nodes, Module, :function, [a, b])`. */
+/** Returns the call that is passed as module, function and arguments: `:erpc.multicall(nodes, Module, :function, [a, b])`. */
 function functionGiven({ args }: Call): { readonly calls: string; readonly arity: number; readonly args: readonly Expr[] } | undefined {
   const at = args.findIndex(moduleGiven);
   if (at < 0) return undefined;
@@ -296,7 +299,7 @@ function functionGiven({ args }: Call): { readonly calls: string; readonly arity
   return { calls: `${moduleGiven(module)}.${name.value}`, arity: list.items.length, args: list.items };
 }
 
-/** An atom is taken for a module only if it is a cache, as `:ets` is. */
+/** Returns the module that an argument names. An atom counts only if it is a cache module, such as `:ets`. */
 function moduleGiven(e: Expr): string | undefined {
   if (e.kind === 'alias') return e.name;
   return e.kind === 'atom' && cacheModules.has(`:${e.value}`) ? `:${e.value}` : undefined;
@@ -320,7 +323,7 @@ function termOf(file: FileFacts, e: Expr): Term {
   }
   if (e.kind === 'list' && e.items.some((item) => item.kind === 'pair')) return withSources(file, e, { options: optionsOf(file, e) });
   if (e.kind === 'fn') {
-    // `{:commit, value, ttl: 1_000}`
+    // Collect the options that a cache's fallback function returns: `{:commit, value, ttl: 1_000}`.
     const last = e.clauses
       .flatMap(({ body }) => resultsOf(body))
       .flatMap((result) => (result.kind === 'tuple' ? result.items.slice(-1) : []));
@@ -338,14 +341,14 @@ function termOf(file: FileFacts, e: Expr): Term {
 
 const isOwnId = (e: Expr): boolean => e.kind === 'field' && e.name === 'id';
 
-/** `room:{0}` of `"room:#{id}"`, also where a function of the file puts it together. */
+/** Returns a string's template: `room:{0}` for `"room:#{id}"`. Also follows a local function that builds the string. */
 function templateOf(file: FileFacts, e: Expr): string | undefined {
   if (isOwnId(e)) return '{id}';
   if (e.kind !== 'string' && !(e.kind === 'binary' && e.operator === '<>') && !(e.kind === 'call' && e.local)) return undefined;
   const value = evaluate(file, e);
   if (value.kind !== 'text') return undefined;
   const shown = (part: Value): string => {
-    // What stands in another function is a parameter of that one.
+    // In a string that a helper builds, a parameter index could refer to the helper, so it is not used.
     const parameter = e.kind === 'call' ? undefined : parameterOf(file, part.expr);
     if (isOwnId(part.expr)) return '{id}';
     return parameter === undefined ? '*' : `{${parameter}}`;
@@ -367,7 +370,7 @@ function partsOf(e: Expr): readonly Expr[] {
 
 const isId = (e: Expr): boolean => (e.kind === 'variable' || e.kind === 'field') && /(?:^|_)u?u?id$/.test(e.name);
 
-/** Of a tuple its first element. */
+/** Returns the constant value of `e` or, for a tuple, of its first element. */
 function leadingConstant(file: FileFacts, e: Expr, hops = 4): string | undefined {
   const made = definitionOf(file, e, 2);
   if (made.kind === 'binary' ? made.operator === '*' : made.kind === 'call' && made.module === ':timer')
@@ -376,14 +379,14 @@ function leadingConstant(file: FileFacts, e: Expr, hops = 4): string | undefined
 }
 
 function optionsOf(file: FileFacts, e: Expr | undefined): Options {
-  // `expiration(default: :timer.hours(24))`
+  // Unwrap the `default:` of a record such as `expiration(default: :timer.hours(24))`.
   const inside = (value: Expr) => (value.kind === 'call' ? keywordValue(value.args.at(-1), 'default') : undefined);
   const pairs: [string, string | undefined][] = [];
   for (const { key, value } of pairsOf(e)) if (key.kind === 'atom') pairs.push([key.value, leadingConstant(file, inside(value) ?? value)]);
   return Object.fromEntries(pairs);
 }
 
-/** Parts of a value that are looked at: what a long chain of changes began with says little about it. */
+/** Bounds the inputs that `sourcesOf` visits. The start of a long chain of transformations reveals little about its result. */
 const maxParts = 100;
 
 function sourcesOf(file: FileFacts, e: Expr): readonly (number | string)[] {

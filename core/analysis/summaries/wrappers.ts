@@ -1,4 +1,4 @@
-/** Small functions around a library operation, as plain data that can stand in for a call in any file. */
+/** Extracts wrappers: small functions around a library operation, as plain data that can be inlined into any file. */
 
 import { enclosing, type FileFacts, type FunctionDef, fullNameOf, functionsIn, groupBy, onceFor, textOf } from '../../elixir/facts';
 import { type Call, children, descendants, type Expr, hasPart, statementsOf } from '../../elixir/ir';
@@ -14,16 +14,16 @@ import { writtenTo } from '../values/evaluation/attributes';
 import { isLogging } from '../values/logging';
 import { plain } from './summary';
 
-/** Its expressions have no ids, and their ranges hold text instead of offsets: code that only moves stays the same wrapper. */
+/** The expressions have no ids, and their ranges hold text instead of file offsets, so moving the function does not change this data. */
 export interface Wrapper {
-  /** `Shop.Store.get`. */
+  /** The full name, such as `Shop.Store.get`. */
   readonly name: string;
   readonly minArity: number;
   readonly parameters: readonly { readonly pattern: Expr; readonly fallback: Expr | undefined }[];
   readonly body: Expr;
 }
 
-/** A function with more expressions than this has a purpose of its own, and is checked where it stands. */
+/** A function with more expressions than this is not inlined; it is checked where it is defined. */
 const maxSize = 60;
 
 /** The default values of a function's parameters by index, also those of a head without a body. */
@@ -37,7 +37,7 @@ const withDefaults = onceFor((file: FileFacts) =>
   ),
 );
 
-/** Undefined unless the function has one small clause, which runs an operation or returns the result of another function. */
+/** Returns the function as a wrapper if it has one small clause that runs an operation or ends in a call to another function. */
 export const wrapperOf = onceFor((def: FunctionDef, file: FileFacts): Wrapper | undefined => {
   const [only, other] = def.clauses;
   if (!only || other || def.callback || !/^def(?:p|delegate)?$/.test(def.kind) || only.ids.end - only.ids.start > 2 * maxSize)
@@ -57,11 +57,11 @@ export const wrapperOf = onceFor((def: FunctionDef, file: FileFacts): Wrapper | 
   return { name: fullNameOf(def), minArity: def.minArity, parameters, body };
 });
 
-/** A predicate makes a decision of its own, and its name says which. */
+/** Matches comparisons and boolean operators. A function that returns one is not inlined, since its name describes the decision. */
 const isCondition = (e: Expr): boolean =>
   (e.kind === 'binary' || e.kind === 'unary') && /^(?:[=!<>]==?|[<>!]|and|or|not|in|not in)$/.test(e.operator);
 
-/** `user` of `%User{} = user`, where the rest of the pattern binds nothing. */
+/** Simplifies `%User{} = user` to `user` if the rest of the pattern binds nothing. Returns other patterns unchanged. */
 export function namedIn(pattern: Expr): Expr {
   const variables = [...descendants(pattern)].filter(({ kind }) => kind === 'variable');
   const [only] = variables;
@@ -70,7 +70,10 @@ export function namedIn(pattern: Expr): Expr {
     : pattern;
 }
 
-/** A copy without attributes and log lines. A variable that only hands its value to the next statement is replaced by that value. */
+/**
+ * Returns a position-independent copy, with attributes inlined and log statements removed. A variable that is used once, in the next
+ * statement, is replaced by its value.
+ */
 export function detached(file: FileFacts, root: Expr): Expr {
   const handed = new Map<unknown, Expr>();
   const quoted = (range: Range): Range => ({
@@ -110,7 +113,7 @@ export function detached(file: FileFacts, root: Expr): Expr {
   return copy(root, 0);
 }
 
-/** Its calls, and whether each stands in a branch. */
+/** Returns a wrapper's calls, and whether each is inside a branch. */
 export const callsOfWrapper = onceFor(({ body, parameters }: Wrapper): readonly { call: Call; isConditional: boolean }[] => {
   const below = (e: Expr, isConditional: boolean): { call: Call; isConditional: boolean }[] => [
     ...(e.kind === 'call' ? [{ call: e, isConditional }] : []),
@@ -119,11 +122,11 @@ export const callsOfWrapper = onceFor(({ body, parameters }: Wrapper): readonly 
   return [body, ...parameters.flatMap(({ fallback }) => fallback ?? [])].flatMap((e) => below(e, false));
 });
 
-/** Only its first part is sure to run. */
+/** Whether only the expression's first child is certain to run. */
 const isBranching = (e: Expr): boolean =>
   /^(?:if|case|with|try|receive)$/.test(e.kind) || (e.kind === 'binary' && /^(?:&&|\|\||and|or)$/.test(e.operator));
 
-/** Whether its body is one call, with nothing but parameters and literals as arguments. */
+/** Whether the wrapper's body is a single call whose arguments involve no computation. */
 export const onlyForwards = (wrapper: Wrapper | undefined): boolean =>
   wrapper?.body.kind === 'call' && !wrapper.body.args.some((e) => hasPart(e, 'call', 'binary', 'fn', 'field', 'case', 'if'));
 
@@ -134,7 +137,7 @@ const named = (source: SourceFile, name: string): readonly Wrapper[] =>
 
 const question = defineQuestion('wrappers', named);
 
-/** The wrappers of a file that have this name, without their module. */
+/** Returns the file's wrappers with this unqualified name. */
 export function wrappersIn(source: SourceFile, name: string): readonly Wrapper[] {
   source.note?.(question, name);
   return named(source, name);

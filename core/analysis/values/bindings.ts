@@ -11,7 +11,7 @@ export type Step =
   | { readonly step: 'list'; readonly index: number }
   | { readonly step: 'tail' }
   | { readonly step: 'key'; readonly key: string }
-  /** A part that has no name: of a binary, under a computed key. */
+  /** A part that cannot be addressed: a segment of a binary, or the value under a computed key. */
   | { readonly step: 'part' };
 
 export type Path = readonly Step[];
@@ -22,9 +22,9 @@ export type Source =
   /** Part `path` of one element of the collection `expr`. */
   | { readonly from: 'element'; readonly expr: Expr; readonly path: Path }
   | { readonly from: 'parameter'; readonly clause: FunctionClause; readonly index: number; readonly path: Path }
-  /** Of an anonymous function whose caller is not known. */
+  /** A parameter of an anonymous function whose caller is unknown. */
   | { readonly from: 'argument'; readonly fn: Fn; readonly index: number; readonly path: Path }
-  /** The accumulator of a reduction: at first `initial`. */
+  /** The accumulator of a reduction, which starts as `initial`. */
   | { readonly from: 'accumulator'; readonly initial: Expr; readonly path: Path }
   | { readonly from: 'message'; readonly path: Path }
   | { readonly from: 'failure' };
@@ -34,7 +34,7 @@ export interface Binding {
   /** The variable in the pattern. */
   readonly at: Variable;
   readonly source: Source;
-  /** The clause whose pattern binds it, where it is a branch. */
+  /** The branch or `fn` clause whose pattern binds the variable, if any. */
   readonly clause: Clause | undefined;
 }
 
@@ -45,40 +45,40 @@ export function bindingOf(file: FileFacts, e: Expr | undefined): Binding | undef
   return e?.kind === 'variable' ? bindingsAround(file, e).used.get(e.id) : undefined;
 }
 
-/** The expression whose whole value the variable has. */
+/** Returns `expr` for a variable bound by `variable = expr`. Undefined if it holds only a part of a value. */
 export function boundTo(file: FileFacts, variable: Expr | undefined): Expr | undefined {
   const source = bindingOf(file, variable)?.source;
   return source?.from === 'value' && source.path.length === 0 ? source.expr : undefined;
 }
 
-/** The collection of which the variable is an element, or a part of one. */
+/** Returns the collection being iterated, if the variable is bound to its element or to a part of that. */
 export function collectionOf(file: FileFacts, variable: Expr | undefined): Expr | undefined {
   const source = bindingOf(file, variable)?.source;
   return source?.from === 'element' ? source.expr : undefined;
 }
 
-/** The call of whose result the variable is the whole or a part. */
+/** Returns the call whose result, or a part of it, the variable is bound to. */
 export function callBehind(file: FileFacts, variable: Expr | undefined): Call | undefined {
   const source = bindingOf(file, variable)?.source;
   return source?.from === 'value' && source.expr.kind === 'call' ? source.expr : undefined;
 }
 
-/** The parameter whose whole value the variable has. */
+/** Returns the function parameter that the variable is bound to. Undefined if it holds only a part of one. */
 export function parameterBehind(file: FileFacts, variable: Expr | undefined): Extract<Source, { from: 'parameter' }> | undefined {
   const source = bindingOf(file, variable)?.source;
   return source?.from === 'parameter' && source.path.length === 0 ? source : undefined;
 }
 
-/** The index of the parameter that a variable is. */
+/** Like `parameterBehind`, but returns only the parameter's index. */
 export const parameterOf = (file: FileFacts, e: Expr): number | undefined => parameterBehind(file, e)?.index;
 
-/** The way to the variable in the pattern that binds it. */
+/** Returns the variable's position inside the pattern that binds it. */
 export function pathOf(file: FileFacts, variable: Expr): Path {
   const source = bindingOf(file, variable)?.source;
   return source && 'path' in source ? source.path : [];
 }
 
-/** The binding that this variable makes in its pattern. */
+/** Returns the binding that a variable in a pattern creates. For a use of a variable, see `bindingOf`. */
 export function bindingAt(file: FileFacts, e: Expr | undefined): Binding | undefined {
   return e?.kind === 'variable' ? bindingsAround(file, e).made.get(e.id) : undefined;
 }
@@ -90,7 +90,7 @@ export function usesOf(file: FileFacts, binding: Binding): readonly Variable[] {
   return uses;
 }
 
-/** Every use of the variable that a pattern is; none for any other pattern. */
+/** Returns the uses of a pattern that is a single variable. Empty for any other pattern. */
 export function usesOfPattern(file: FileFacts, pattern: Expr | undefined): readonly Variable[] {
   const binding = bindingAt(file, pattern);
   return binding ? usesOf(file, binding) : [];
@@ -109,7 +109,7 @@ export const bindingsUsedIn = (file: FileFacts, e: Expr): readonly Binding[] =>
 export const usesVariableBoundIn = (file: FileFacts, e: Expr, range: Range): boolean =>
   bindingsUsedIn(file, e).some(({ at }) => contains(range, at.range));
 
-/** What the statements bind for code that stands in none of the ranges. */
+/** Returns the bindings that the statements create and that are used outside all of the ranges. */
 export function bindingsUsedOutside(file: FileFacts, statements: readonly Expr[], ...ranges: readonly Range[]): readonly Binding[] {
   const made = statements.flatMap((statement) => [...descendants(statement)]).flatMap((e) => bindingAt(file, e) ?? []);
   return made.filter((binding) => usesOf(file, binding).some((use) => !ranges.some((range) => contains(range, use.range))));
@@ -124,7 +124,7 @@ function bindingsAround(file: FileFacts, e: Expr): Bindings {
 }
 
 interface Env {
-  /** Most scopes bind nothing. */
+  /** Allocated lazily, since most scopes bind nothing. */
   names: Map<string, Binding> | undefined;
   readonly outer: Env | undefined;
 }
@@ -139,15 +139,15 @@ function lookup(env: Env | undefined, name: string): Binding | undefined {
 
 const nested = (outer: Env): Env => ({ names: undefined, outer });
 
-/** Functions that hand each element of their first argument to the function in the given position, as its first parameter. */
+/** Modules whose higher-order functions pass each element of their first argument to the callback, as its first parameter. */
 const elementFunctions = /^(?:Enum|Stream|Map|MapSet|Keyword|List|Task|Task\.Supervisor)$/;
 
-/** Goes through the expressions below `top` in the order of evaluation, and takes down what each name means. */
+/** Resolves every variable below `top`, by walking the expressions in evaluation order. */
 class Bindings {
-  /** By the id of the variable that is used. */
+  /** The binding of each variable use, by expression id. */
   readonly used = new Map<number, Binding>();
   readonly uses = new Map<Binding, Variable[]>();
-  /** By the id of the variable in the pattern. */
+  /** The binding that each pattern variable creates, by expression id. */
   readonly made = new Map<number, Binding>();
 
   constructor(top: Expr, owner: FunctionClause | undefined) {
@@ -266,7 +266,7 @@ class Bindings {
     this.walk(clause.body, env);
   }
 
-  /** A call whose arguments are anonymous functions: what it hands to them is known for the usual ones. */
+  /** Walks a call. For known higher-order functions, binds the callback's parameters to the values that they receive. */
   private walkCall(call: Call, env: Env): void {
     if (call.receiver) this.walk(call.receiver, env);
     const first = call.args[0];
@@ -298,7 +298,7 @@ class Bindings {
     const into = (part: Expr, step: Step): void => this.bindPattern(part, source, [...path, step], env, clause);
     switch (pattern.kind) {
       case 'variable': {
-        // A name that stands twice in a pattern is one variable.
+        // If a name occurs twice in a pattern, both have the same value, so the last occurrence is used.
         const binding: Binding = { name: pattern.name, at: pattern, source: source(path), clause };
         this.made.set(pattern.id, binding);
         env.names ??= new Map();

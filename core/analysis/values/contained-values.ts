@@ -1,4 +1,4 @@
-/** What a value carries inside: through constructors and variables, down to the expressions that are put into it. */
+/** Finds the expressions that are stored inside a value, through constructors and variables. */
 
 import type { FileFacts } from '../../elixir/facts';
 import { calledName, type Expr } from '../../elixir/ir';
@@ -15,7 +15,7 @@ const isOpened = (e: Expr): boolean =>
     ? constructing.test(calledName(e)) || doesAny(e, 'encodes')
     : /^(?:tuple|list|pair|map|string)$/.test(e.kind) || !!branchEndsOf(e);
 
-/** The source is the use of a variable, and what is found its definition. */
+/** Stops at each expression that is not a container, and yields its definition, so that uses of one variable can be deduplicated. */
 const contents: Flow<Expr> = {
   from(file, e) {
     const made = e.kind === 'variable' ? definitionOf(file, e) : e;

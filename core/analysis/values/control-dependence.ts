@@ -44,14 +44,14 @@ function testsOf(file: FileFacts, { def, clause: own }: FunctionClause): readonl
     .flatMap(({ patterns, guard }) => [...each([guard], []), ...patterns.flatMap(valuesIn).map((value) => patternAround(file, value))]);
 }
 
-/** The values that a pattern asks for. The `nil` of `{_count, nil}` only states a shape. */
+/** Returns the literals and pins that a pattern tests for. A nested `nil`, as in `{_count, nil}`, only describes a shape and is skipped. */
 export const valuesIn = (pattern: Expr): readonly Expr[] => {
   if (pattern.kind === 'pair') return valuesIn(pattern.value);
   if (/^(?:atom|integer|string|unary)$/.test(pattern.kind)) return [pattern];
   return children(pattern).flatMap((part) => (isAtom(part, 'nil') ? [] : valuesIn(part)));
 };
 
-/** The statements that have to return before `e` runs. Of a long block, those at its start and those just before `e`. */
+/** Returns the statements that must complete before `e` runs. In a long block, only the first and last `statementLimit` of them. */
 export const statementsBefore = (file: FileFacts, e: Expr): readonly Expr[] =>
   [...stepsUpFrom(file, e)].flatMap(([above, below]) => {
     const all = before(above.kind === 'block' ? above.body : above.kind === 'with' ? above.steps : [], below);

@@ -1,4 +1,4 @@
-/** Following values: definitions, results, structural equality, dependence, order. */
+/** Basic data-flow helpers within a file: definitions, results, structural equality, dependence and evaluation order. */
 
 import {
   callsTo,
@@ -32,7 +32,7 @@ function addResults(e: Expr, results: Expr[]): void {
   else for (const part of parts) if (part) addResults(part, results);
 }
 
-/** The direct parts that may give `e` its value; undefined where it makes its own. */
+/** Returns the children whose value `e` may evaluate to, or undefined if `e` computes its own. */
 function resultPartsOf(e: Expr): readonly (Expr | undefined)[] | undefined {
   if (e.kind === 'block') return e.body.length > 0 ? e.body.slice(-1) : undefined;
   if (e.kind === 'match') return [e.value];
@@ -41,7 +41,7 @@ function resultPartsOf(e: Expr): readonly (Expr | undefined)[] | undefined {
   return e.kind === 'if' || e.kind === 'case' || e.kind === 'cond' || e.kind === 'with' ? branchesOf(e) : undefined;
 }
 
-/** The same, but undefined for an expression that is its own result. */
+/** Like `resultsOf`, but undefined for an expression that is its own result. */
 export function branchEndsOf(e: Expr): readonly Expr[] | undefined {
   const results = resultsOf(e);
   return results[0] === e ? undefined : results;
@@ -58,10 +58,9 @@ export const clausesOf = (def: FunctionDef | undefined): readonly Clause[] => de
 
 export const bodiesOf = (def: FunctionDef | undefined): readonly Expr[] => clausesOf(def).map(({ body }) => body);
 
-/** What its clauses return. */
 export const resultsOfFunction = (def: FunctionDef | undefined): readonly Expr[] => bodiesOf(def).flatMap(resultsOf);
 
-/** The function of the same module that a call runs. */
+/** Returns the function that a call runs, if it is defined in this file. */
 export function calledFunction(file: FileFacts, call: Call): FunctionDef | undefined {
   const module = findModule(file, call.module);
   return module && findFunction(module, call.name, call.args.length);
@@ -74,15 +73,15 @@ const callsOf = onceFor(({ module, name, minArity, arity }: FunctionDef, file: F
   callsTo(file, [`${module.name}.${name}`]).filter(({ args }) => minArity <= args.length && args.length <= arity),
 );
 
-/** The clause around each of those calls. */
+/** Returns the enclosing clause of each call to the function in its file. */
 export const callingClausesOf = (file: FileFacts, def: FunctionDef): readonly FunctionClause[] =>
   localCallsOf(file, def).flatMap((call) => functionClauseOf(file, call) ?? []);
 
-/** The same, with the clauses that capture the function. */
+/** Like `callingClausesOf`, plus the clauses that capture the function. */
 export const usingClausesOf = (file: FileFacts, def: FunctionDef): readonly FunctionClause[] =>
   [...localCallsOf(file, def), ...capturesOf(file, def)].flatMap((use) => functionClauseOf(file, use) ?? []);
 
-/** What those calls pass for a parameter. */
+/** Returns the argument at `index` of each call to the function in its file. */
 export function argumentsPassedTo(file: FileFacts, def: FunctionDef, index: number): readonly Expr[] {
   const calls = localCallsOf(file, def);
   step(calls.length);
@@ -91,7 +90,7 @@ export function argumentsPassedTo(file: FileFacts, def: FunctionDef, index: numb
 
 export const capturesOf = (file: FileFacts, def: FunctionDef): readonly Capture[] => file.captures.get(fullNameOf(def)) ?? [];
 
-/** Without the clauses that ask for another atom than the call gives. */
+/** Returns the clauses in this file that a call may run, skipping those whose atom pattern differs from the argument. */
 export function clausesCalledBy(file: FileFacts, e: Expr): readonly Clause[] {
   const def = e.kind === 'call' ? calledFunction(file, e) : undefined;
   if (e.kind !== 'call' || !def) return [];
@@ -101,20 +100,20 @@ export function clausesCalledBy(file: FileFacts, e: Expr): readonly Clause[] {
   );
 }
 
-/** Whether every call of the function is seen: it is private, and no one holds a reference to it. */
+/** Whether all calls of the function are known: it is private and never captured. */
 export function everyCallSeen(file: FileFacts, def: FunctionDef): boolean {
   return def.kind === 'defp' && !file.captures.has(fullNameOf(def));
 }
 
-/** The call of a function that has no other. */
+/** Returns the function's only call, if all its calls are known and there is exactly one. */
 export function onlyCallOf(file: FileFacts, def: FunctionDef): Call | undefined {
   const [call, other] = everyCallSeen(file, def) ? localCallsOf(file, def) : [];
   return other ? undefined : call;
 }
 
 /**
- * The expression that a name stands for: follows variables bound to a whole value, module attributes and calls of
- * functions of the module with one clause and one result. Returns `e` itself where there is nothing to follow.
+ * Resolves a name to its defining expression. Follows variables, module attributes, and calls of the file's functions that have one
+ * matching clause with one result. Returns `e` itself if there is nothing to follow.
  */
 export function definitionOf(file: FileFacts, e: Expr, hops = 8): Expr {
   const next = hops > 0 ? defining(file, e) : undefined;
@@ -131,7 +130,7 @@ function defining(file: FileFacts, e: Expr): Expr | undefined {
   return results.length === 1 ? results[0] : undefined;
 }
 
-/** One step from a name: the value of a variable or an attribute, the bodies of a function of the file. None for anything else. */
+/** Resolves a name by one step: to the value of a variable or attribute, or the bodies of a function in the file. Otherwise empty. */
 export function definitionsOf(file: FileFacts, e: Expr): readonly Expr[] {
   if (e.kind === 'call') return clausesCalledBy(file, e).map(({ body }) => body);
   const source = bindingOf(file, e)?.source;
@@ -174,7 +173,7 @@ export function sameValue(file: FileFacts, a: Expr, b: Expr): boolean {
 
 const constructors: ReadonlySet<Expr['kind']> = new Set(['tuple', 'list', 'pair', 'map', 'access']);
 
-/** What tells two expressions of one kind apart, besides their parts. Undefined for code that is not compared, such as branches. */
+/** Returns the label that distinguishes expressions of one kind, apart from their children. Undefined for kinds that are not compared. */
 export function labelOf(e: Expr): string | number | undefined {
   if (e.kind === 'call') return `${e.module}.${e.name} ${!!e.receiver}`;
   if (e.kind === 'atom' || e.kind === 'integer' || e.kind === 'float') return e.value;
@@ -184,7 +183,7 @@ export function labelOf(e: Expr): string | number | undefined {
   return constructors.has(e.kind) ? '' : undefined;
 }
 
-/** Through variables that only rename another variable or a literal: `k = key` is `key`. */
+/** Resolves a variable to its definition, unless that is a call, `case`, `if` or block, whose value may differ between evaluations. */
 function followed(file: FileFacts, e: Expr): Expr {
   const [value] = e.kind === 'variable' ? definitionsOf(file, e) : [];
   if (value === undefined) return e;
@@ -193,22 +192,22 @@ function followed(file: FileFacts, e: Expr): Expr {
 }
 
 /**
- * Whether the value of `e` is computed from the value of `source` (an expression of the same function): through bindings, calls and
- * the results of branches. What only decides which branch runs is not part of the value.
+ * Whether the value of `e` is computed from `source`, an expression of the same function, through bindings, calls and branch results. A
+ * condition that only selects a branch does not count.
  */
 export function dependsOn(file: FileFacts, e: Expr, source: Expr): boolean {
   return dependenciesOf(file, e).has(source);
 }
 
-/** Every expression from whose value that of `e` is computed, in the sense of `dependsOn`; `e` is one of them. */
+/** Returns `e` and every expression that it depends on, in the sense of `dependsOn`. */
 export const dependenciesOf = (file: FileFacts, e: Expr): ReadonlySet<Expr> => reachedFrom([e], (at) => inputsOf(file, at));
 
-/** The same, also through attributes and the functions of the file; not past `isEnd`. */
+/** Like `dependenciesOf`, but also follows attributes and the file's functions. Does not continue past an expression matching `isEnd`. */
 export const ingredientsOf = (file: FileFacts, e: Expr, isEnd?: (at: Expr) => boolean): readonly Expr[] => [
   ...reachedFrom([e], (at) => (isEnd?.(at) ? [] : [...inputsOf(file, at), ...definitionsOf(file, at)])),
 ];
 
-/** The items and all that `next` leads to, each once, the nearest first. */
+/** Returns the transitive closure of `start` under `next`, in breadth-first order. */
 export function reachedFrom<Item>(start: Iterable<Item>, next: (item: Item) => Iterable<Item>): ReadonlySet<Item> {
   const reached = new Set(start);
   for (const item of reached) {
@@ -218,7 +217,7 @@ export function reachedFrom<Item>(start: Iterable<Item>, next: (item: Item) => I
   return reached;
 }
 
-/** For what no summary says: the code, and that of the file's functions which it calls, in the order of the text. */
+/** Returns all expressions in `code` and in the same-file functions that it calls, in source order. For details that summaries lack. */
 export function exprsRunBy(file: FileFacts, code: readonly Expr[], isLeftOut?: (e: Expr) => boolean): readonly Expr[] {
   const reached = reachedFrom(code, (e) => [...children(e), ...clausesCalledBy(file, e)].filter((part) => !isLeftOut?.(part)));
   return [...reached].sort((a, b) => a.range.start - b.range.start || a.id - b.id);
@@ -250,19 +249,16 @@ export function inputsOf(file: FileFacts, e: Expr): readonly Expr[] {
 
 function sourcesOf({ source }: Binding): readonly Expr[] {
   if (source.from === 'value' || source.from === 'element') {
-    // Of a literal constructor only the part that is bound counts.
+    // If a literal is destructured, only the matching part is an input.
     const part = source.from === 'value' ? partOf(source.expr, source.path) : undefined;
     return [part ?? source.expr];
   }
   return source.from === 'accumulator' ? [source.initial] : [];
 }
 
-/**
- * Whether `first` is evaluated before `second` on some path through their function: false when they stand in different branches, or
- * the other way round.
- */
+/** Whether `first` is evaluated before `second` on some path through their function. False if they are in different branches. */
 export function precedes(file: FileFacts, first: Expr, second: Expr): boolean {
-  // What is evaluated later is lowered later.
+  // Ids are assigned in evaluation order.
   if (second.id < first.id) return false;
   const above = new Map(stepsUpFrom(file, first));
   // Arguments are evaluated before the call that takes them.
@@ -287,7 +283,7 @@ function isBranch(parent: Expr, child: Expr): boolean {
   return parent.kind === 'with' ? child === parent.body : parent.kind === 'receive' && child === parent.after?.body;
 }
 
-/** The clause of a branch around `e`, innermost first, with what is branched on. */
+/** Yields each branching expression around `e` (`branch`) and its arm that contains `e` (`within`), innermost first. */
 export function* branchesAround(file: FileFacts, e: Expr): Generator<{ readonly branch: Expr; readonly within: Expr | Clause }> {
   for (const [branch, within] of stepsUpFrom(file, e)) if (isBranch(branch, within)) yield { branch, within };
 }

@@ -1,4 +1,4 @@
-/** What well-known functions answer, as far as `origins.ts` follows a value through them. */
+/** Groups of standard functions by what they return, for `origins.ts` and other value tracing. */
 import { type Call, type Expr, tupleItems } from '../../elixir/ir';
 import { functionsThat, libraryFunctionOf } from '../../libraries/functions';
 
@@ -13,7 +13,7 @@ export function clockOf(call: Call): Clock | undefined {
   return does === 'reads wall clock' ? 'wall' : does === 'reads monotonic clock' ? 'monotonic' : undefined;
 }
 
-/** The value is that of the first argument, in another unit, order or form. */
+/** Functions that return their first argument in another unit, order or form. */
 export const transparent: ReadonlySet<string> = new Set([
   ...functionsThat('converts time'),
   'Kernel.round',
@@ -41,7 +41,7 @@ export const transparent: ReadonlySet<string> = new Set([
   'Integer.to_string',
   'Kernel.to_string',
 ]);
-/** A part of the elements of the first argument. */
+/** Functions that return a subset of their first argument's elements. */
 export const filtering: ReadonlySet<string> = new Set([
   'Enum.filter',
   'Enum.reject',
@@ -51,7 +51,7 @@ export const filtering: ReadonlySet<string> = new Set([
   'MapSet.delete',
   'Enum.slice',
 ]);
-/** How many elements the first argument has. */
+/** Functions that return the size of their first argument. */
 export const counting: ReadonlySet<string> = new Set([
   'Kernel.length',
   'Enum.count',
@@ -61,7 +61,7 @@ export const counting: ReadonlySet<string> = new Set([
   'Kernel.tuple_size',
 ]);
 
-/** Configuration or an environment variable. */
+/** Functions that read application configuration or an environment variable. */
 export const settings: ReadonlySet<string> = new Set([
   'Application.get_env',
   'Application.fetch_env',

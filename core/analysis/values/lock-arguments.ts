@@ -1,4 +1,4 @@
-/** Whom a lock of `:global`, or an activity of Mnesia, keeps out. */
+/** Checks from its arguments whether a `:global` lock or an Mnesia activity really excludes other processes. */
 
 import { type FileFacts, textOf } from '../../elixir/facts';
 import { type Call, type Expr, isAtom, tupleItems } from '../../elixir/ir';
@@ -9,10 +9,10 @@ import { type Origin, originsOf } from './origins';
 export const guardsNothing = (file: FileFacts, call: Call): boolean =>
   call.module === ':global' ? /^(?:trans|set_lock)$/.test(call.name) && !hasRealRequester(file, call) : isExempt(call);
 
-/** Whether the row of the function does not hold for this first argument. */
+/** Whether the library table's entry does not apply, because the call's first argument is listed in its `notFor`. */
 export const isExempt = (call: Call): boolean => libraryFunctionOf(call)?.notFor?.some((atom) => isAtom(call.args[0], atom)) ?? false;
 
-/** Names that a requester has whose value differs from caller to caller. */
+/** Names that suggest a value that differs from caller to caller. */
 const requesterName = /(?:^|[_.:])(?:pid|owner|from|ref|node|caller|holder|requester(?:_id)?)\W*$/i;
 
 /** Whether the lock id of `:global.trans` or `:global.set_lock` names a requester that differs from caller to caller, or may do so. */
@@ -22,7 +22,7 @@ export function hasRealRequester(file: FileFacts, call: Call): boolean {
   return requester === undefined || differs(file, requester);
 }
 
-/** A lock of `:global` on `[node()]` alone is one of this node. */
+/** Whether a `:global` lock is taken only on `[node()]`, and so is local to this node. */
 export function isLocalLock(file: FileFacts, call: Call): boolean {
   if (call.module !== ':global' || !/^(?:trans|set_lock|del_lock)$/.test(call.name)) return false;
   const given = call.args[call.name === 'trans' ? 2 : 1];
@@ -48,7 +48,7 @@ function mayDiffer(file: FileFacts, requester: Expr, origin: Origin): boolean {
 /** Names of what is locked rather than of who locks it. */
 const keyName = /(?:^|_)(?:name|key)$/;
 
-/** Whether a call computes a key from what its caller was given, and so gives every caller the same one: `table_name(module)`. */
+/** Whether the call appears to compute a key that is equal for all callers, such as `table_name(module)`. */
 function isKeyOf(file: FileFacts, requester: Expr, call: Call): boolean {
   const isNamed = keyName.test(call.name) || (requester.kind === 'variable' && keyName.test(requester.name));
   return isNamed && call.args.length > 0 && call.args.every((arg) => !differs(file, arg));

@@ -1,4 +1,4 @@
-/** Names as evidence: the words that they are made of, and the function in which something stands. */
+/** Splits identifiers into words, for heuristics on names. */
 
 import { type FileFacts, functionClauseOf } from '../../elixir/facts';
 import { descendants, type Expr } from '../../elixir/ir';
@@ -14,7 +14,7 @@ function namesIn(e: Expr): readonly string[] {
   return e.kind === 'atom' ? [e.value] : 'name' in e && /^(?:variable|field|attribute|alias|capture)$/.test(e.kind) ? [e.name] : [];
 }
 
-/** The words of the function in which an expression stands. */
+/** Returns the words in the name of the enclosing function. */
 export const functionWords = (file: FileFacts, e: Expr): ReadonlySet<string> => new Set(wordsIn(functionClauseOf(file, e)?.def.name ?? ''));
 
 /** The words of a name, in lower case: `grantedVotes`, `granted_votes?` → granted, votes. */
@@ -25,14 +25,14 @@ export function wordsIn(name: string): readonly string[] {
 /** Whether a word of the name matches. */
 export const hasWord = (name: string, word: RegExp): boolean => wordsIn(name).some((each) => word.test(each));
 
-/** `read_repo` of `ReadRepo`. */
+/** Converts `ReadRepo` to `read_repo`. */
 export const snakeCaseOf = (name: string): string => name.replace(/(?<=[a-z\d])(?=[A-Z])/g, '_').toLowerCase();
 
-/** `with_lock`, `lock_account`: a function that takes a lock in a way of its own. */
+/** Whether the name suggests a lock: `with_lock`, `lock_account`. */
 export const namesLock = (name: string): boolean => hasWord(name, /^(?:lock(?:s|ed)?|mutex)$/);
 
-/** What only one may hold at a time. */
+/** Whether the name suggests exclusive ownership: a lease, leadership or a lock. */
 export const namesLease = (name: string): boolean => hasWord(name, /^(?:leases?|leader(?:ship)?|lock|mutex)$/);
 
-/** A process or a reference: what is kept or registered under it is nobody else's. */
+/** Whether the name suggests a pid or reference, which as a key is unique to one process. */
 export const namesProcess = (name: string): boolean => /(?:^|_)(?:pid|ref|parent|caller)$/.test(name);

@@ -1,16 +1,16 @@
-/** What runs where a search for a named process found none. */
+/** Finds the branches that run when the lookup of a named process finds nothing. */
 
 import { type FileFacts, parentOf } from '../../elixir/facts';
 import type { Expr } from '../../elixir/ir';
 import { answersOf } from './result-branches';
 
-/** A search, and how its answer says that there is nothing. */
+/** A lookup call, and the value that it returns when nothing is found. */
 interface Lookup {
   readonly call: Expr;
   readonly absent: 'undefined' | 'nil' | 'false' | 'empty';
 }
 
-/** The code of the branches that run when nothing was found, wherever the answer is tested: `case`, `with`, `if`, `||`. */
+/** Returns the branches that run when nothing was found, wherever the result is tested: `case`, `with`, `if`, `||`. */
 export function notFoundBranches(file: FileFacts, lookup: Lookup): readonly Expr[] {
   return answersOf(file, lookup.call).flatMap((answer) => branchesFor(file, answer, lookup));
 }
@@ -44,7 +44,7 @@ function branchesFor(file: FileFacts, answer: Expr, { absent }: Lookup): readonl
   }
 }
 
-/** Of `answer == :undefined` as a condition. */
+/** Returns the not-found branch of an `if` whose condition is a test such as `result == :undefined`. */
 function branchesOfTest(file: FileFacts, test: Expr, operator: string): readonly Expr[] {
   const holder = parentOf(file, test);
   if (holder?.kind !== 'if' || holder.condition !== test) return [];
@@ -52,7 +52,7 @@ function branchesOfTest(file: FileFacts, test: Expr, operator: string): readonly
 }
 
 function isAbsent(pattern: Expr, absent: Lookup['absent']): boolean {
-  // Old versions of a registry may answer `:undefined`.
+  // `empty` also accepts `:undefined`, which old versions of a registry may return.
   if (absent === 'empty' && pattern.kind === 'list') return pattern.items.length === 0 && !pattern.tail;
   return pattern.kind === 'atom' && pattern.value === (absent === 'empty' ? 'undefined' : absent);
 }

@@ -1,6 +1,6 @@
 /**
- * What kind of value something is at run time. `originsOf` answers with the set of places that a value can come from; what cannot be known is `unknown`,
- * and a rule that must be certain asks that the set has none.
+ * Classifies a value by its possible origins in the file: a clock, the node list, a parameter and so on. An origin that cannot be
+ * determined is `unknown`, so a rule that needs certainty must check all origins (`allOrigins`).
  */
 
 import { type FileFacts, type FunctionClause, onceFor } from '../../elixir/facts';
@@ -15,16 +15,16 @@ import { each, type Selectors } from './flow/parts';
 import { type Clock, clockOf, counting, filtering, namesThisNode, settings, transparent } from './known-functions';
 
 export type Origin =
-  /** A reading of a clock. `shifted`: something was added to it, or taken from it: a deadline, a window's start. */
+  /** A clock reading. `shifted`: an offset was added or subtracted, as for a deadline or the start of a window. */
   | { readonly kind: 'clock'; readonly clock: Clock; readonly at: Call; readonly shifted: boolean }
   /** The time between two readings of one clock. */
   | { readonly kind: 'duration'; readonly clock: Clock; readonly at: Expr }
-  /** Nodes (or processes) that are visible now. `self`: this node is among them; `counted`: their number. */
+  /** The currently visible nodes (or processes). `self`: includes this node. `counted`: their number. `part`: only some of them. */
   | { readonly kind: 'nodes'; readonly at: Call; readonly self: boolean; readonly counted: boolean; readonly part: boolean }
   | { readonly kind: 'this-node'; readonly at: Expr }
   | { readonly kind: 'self'; readonly at: Expr }
   | { readonly kind: 'reference'; readonly at: Expr }
-  /** The answer of another node or process; `part`: taken out of it by a pattern. */
+  /** Part `path` of a reply from another node or process. */
   | { readonly kind: 'remote'; readonly at: Call; readonly path: Path }
   /** Part `path` of a parameter of the function. */
   | { readonly kind: 'parameter'; readonly clause: FunctionClause; readonly index: number; readonly path: Path }
@@ -41,13 +41,13 @@ export type Origin =
 const unknown: readonly Origin[] = [{ kind: 'unknown' }];
 const answersIn = onceFor((_: FileFacts) => new Map<Expr, readonly Origin[]>());
 
-/** A value that can come from more places than this can come from anywhere. */
+/** A value with more origins than this is treated as unknown. */
 const originLimit = 64;
-/** How many operators in a row are followed: each takes room on the stack. */
+/** Limits the recursion through nested operators, to avoid a stack overflow. */
 const depthLimit = 100;
 let depth = 0;
 
-/** Every place in the file from which the value can come. Each question is answered once, however many ways lead to it. */
+/** Returns every origin that the value can have in this file. Memoized per expression. */
 export function originsOf(file: FileFacts, e: Expr): readonly Origin[] {
   step();
   const memo = answersIn(file);
@@ -63,13 +63,13 @@ export function originsOf(file: FileFacts, e: Expr): readonly Origin[] {
     return origins;
   } finally {
     depth--;
-    // An answer that was not finished is none, whoever asks next.
+    // If the trace threw, drop the placeholder so that it is not mistaken for a result.
     if (origins) memo.set(e, origins);
     else memo.delete(e);
   }
 }
 
-/** Whether the set is not empty and every origin satisfies the condition: *definitely*. */
+/** Whether there is at least one origin, and all of them satisfy the condition. */
 export function allOrigins(origins: readonly Origin[], condition: (origin: Origin) => boolean): boolean {
   return origins.length > 0 && origins.every(condition);
 }
@@ -87,7 +87,9 @@ function unique(origins: readonly Origin[]): readonly Origin[] {
   return found.size > originLimit ? unknown : [...found.values()];
 }
 
-/** The state and the messages of a process are parameters here, and a library's function is a call unless it only converts. */
+/**
+ * Stops at callback parameters, so state and messages count as parameters. Also stops at library calls, unless they only convert a value.
+ */
 const kinds: Flow<readonly Origin[]> = {
   limit: 300,
   stopAt: (file, e) => parameterAt(file, e)?.owner.def.callback !== undefined,
@@ -127,13 +129,13 @@ function stepOf(selector: string): Step {
   return size && index !== undefined ? { step: 'tuple', index, size } : selector === 'item' ? { step: 'list', index: 0 } : { step: 'part' };
 }
 
-/** The origin of the part that the visit asks for. */
+/** Narrows an origin to the part at the visit's path. */
 function partOf(origin: Origin, at: Visit): Origin {
   if (at.path.length === 0) return origin;
   const path = at.path.map(stepOf);
   if ('path' in origin) return { ...origin, path: [...origin.path, ...path] };
   if (origin.kind === 'nodes') return { ...origin, part: true, counted: false };
-  // The parts of a timestamp tuple are times; the minute of a date is none.
+  // An element of a timestamp tuple is still a time, but a field such as `date.minute` is not.
   if (origin.kind === 'clock' || origin.kind === 'duration')
     return path.every(({ step }) => step === 'tuple') ? origin : { kind: 'unknown' };
   let read = at;
@@ -145,7 +147,7 @@ function partOf(origin: Origin, at: Visit): Origin {
 const hasThisNode = (file: FileFacts, list: Expr): boolean =>
   list.kind === 'list' && list.items.some((e) => mayComeFrom(file, e, 'this-node'));
 
-/** The origins, with a change to those of one kind. */
+/** Returns the origins with `marks` set on those of one kind. */
 const marked = <Kind extends Origin['kind']>(origins: readonly Origin[], kind: Kind, marks: Partial<Extract<Origin, { kind: Kind }>>) =>
   origins.map((o): Origin => (o.kind === kind ? { ...o, ...marks } : o));
 
@@ -209,7 +211,7 @@ function callOrigins(file: FileFacts, call: Call): readonly Origin[] {
   return first && filtering.has(name) ? marked(originsOf(file, first), 'nodes', { part: true }) : [{ kind: 'call', at: call, path: [] }];
 }
 
-/** Where the answer is the nodes or members that are visible from here. */
+/** Returns a `nodes` origin if the call lists the nodes or members that this node can see. */
 function nodesOrigin(call: Call): Origin | undefined {
   const { visible, selfWith = [] } = libraryFunctionOf(call) ?? {};
   if (!visible) return undefined;
@@ -217,6 +219,6 @@ function nodesOrigin(call: Call): Origin | undefined {
   return { kind: 'nodes', at: call, self, counted: false, part: false };
 }
 
-/** The states that a call such as `Node.list([:this, :hidden])` asks for; one that is no literal is empty. */
+/** Returns the node states in a call such as `Node.list([:this, :hidden])`, with an empty string for each non-literal. */
 export const nodeStatesOf = ({ args }: Call): readonly string[] =>
   args.flatMap((arg) => (arg.kind === 'list' ? arg.items : arg)).map((state) => (state.kind === 'atom' ? state.value : ''));

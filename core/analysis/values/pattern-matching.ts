@@ -7,7 +7,7 @@ import { type Clause, type Expr, stringValue, tagOf, tupleItems, type Variable }
 export type Shape = string | undefined | readonly Shape[] | Term;
 
 interface Term {
-  /** `atom` stands for all atoms at once, so a clause that asks for a particular one does not match it. */
+  /** `atom` represents an arbitrary atom, so a clause for one particular atom does not match it. */
   readonly kind: 'atom' | 'map' | 'string' | 'other';
   /** The text of a string, or the last part of a struct's name: its alias may come from a `use`. */
   readonly name?: string | undefined;
@@ -55,7 +55,7 @@ export function overlap(a: Shape, b: Shape): boolean {
   );
 }
 
-/** Only a certain no is false. */
+/** Whether the pattern may match the value. False only if it certainly cannot. */
 export const mayMatch = (pattern: Expr | undefined, value: Shape): boolean => overlap(shapeOfPattern(pattern), value);
 
 /** Whether a clause matches the value by its first pattern and its guard; undefined where that is not certain. */
@@ -112,6 +112,6 @@ export const wholePatterns = (pattern: Expr): readonly Expr[] =>
 /** The variables to which a pattern binds the whole value. */
 export const variablesNaming = (pattern: Expr | undefined) => (pattern ? wholePatterns(pattern) : []).filter((e) => e.kind === 'variable');
 
-/** The name under which code can use the whole value. */
+/** Returns the name of a variable bound to the whole value, ignoring names that start with `_` or `&`. */
 export const nameInPattern = (pattern: Expr | undefined): string | undefined =>
   variablesNaming(pattern).find(({ name }) => !/^[_&]/.test(name))?.name;

@@ -1,11 +1,11 @@
-/** Maps in the state of a GenServer or an Agent: stores of one node, as tables are. */
+/** Treats maps in the state of a GenServer or Agent as node-local stores, like ETS tables. */
 import { enclosing, type FileFacts, parentOf } from '../../elixir/facts';
 import { calledName, type Expr } from '../../elixir/ir';
 import type { Range } from '../../text/positions';
 import { type Binding, bindingOf, parameterBehind } from './bindings';
 import { definitionOf, onlyCallOf } from './data-flow';
 
-/** A use of such a map, as the function of `Map` that does the same. */
+/** An access to a map in process state. `name` is the equivalent `Map` function. */
 export interface StateAccess {
   readonly name: string;
   /** The server, and the fields that lead to the map: `Shop.Codes`, `Shop.Codes login pending`. */
@@ -17,7 +17,7 @@ export interface StateAccess {
 
 const nested: Readonly<Record<string, string>> = { 'Kernel.get_in': 'get', 'Kernel.put_in': 'put', 'Kernel.pop_in': 'pop' };
 
-/** Of `Map.put(state.codes, id, code)`, `state.codes[id]`, `put_in(state.codes[id], code)` and `get_in(state, [:codes, id])`. */
+/** Recognises `Map.put(state.codes, id, code)`, `state.codes[id]`, `put_in(state.codes[id], code)` and `get_in(state, [:codes, id])`. */
 export function stateAccessOf(file: FileFacts, e: Expr): StateAccess | undefined {
   const access = (name: string, state: string | undefined, args: readonly Expr[], range: Range) =>
     state === undefined ? undefined : { name, state, args, range };
@@ -38,7 +38,7 @@ export function stateAccessOf(file: FileFacts, e: Expr): StateAccess | undefined
   return map?.kind === 'access' ? access(name, stateNamed(file, map.subject), [key, ...e.args.slice(1)], e.callee) : undefined;
 }
 
-/** A key that is computed leads to an entry, which is no store of its own. */
+/** Appends atom keys to a state id. Undefined for a computed key, which selects an entry rather than a nested store. */
 const below = (state: string | undefined, keys: readonly (Expr | undefined)[]): string | undefined =>
   keys.reduce((above, key) => (above !== undefined && key?.kind === 'atom' ? `${above} ${key.value}` : undefined), state);
 
@@ -72,7 +72,7 @@ function stateBoundBy(file: FileFacts, { source, at }: Binding, of: (e: Expr | u
   return agent?.kind === 'alias' ? agent.name : undefined;
 }
 
-/** The name of a process where a caller or a test gives no other: the default of a parameter or of an option. */
+/** Resolves a process name that callers or tests can override to its default: that of a parameter or an option. */
 export function usualName(file: FileFacts, given: Expr, hops = 4): Expr {
   const name = definitionOf(file, given);
   const parameter = parameterBehind(file, name);
@@ -81,7 +81,7 @@ export function usualName(file: FileFacts, given: Expr, hops = 4): Expr {
   return otherwise && hops > 0 ? usualName(file, otherwise, hops - 1) : name;
 }
 
-/** What stands for an option that is not given: `Keyword.get(options, :name, default)`, `options[:name] || default`. */
+/** Returns `default` in `Keyword.get(options, :name, default)` or `options[:name] || default`. */
 export function optionDefault(e: Expr): Expr | undefined {
   if (e.kind === 'binary') return e.operator === '||' ? e.right : undefined;
   return e.kind === 'call' && /^(?:Keyword\.(?:get|pop)|Map\.get|Application\.get_env)$/.test(calledName(e)) ? e.args[2] : undefined;

@@ -1,4 +1,4 @@
-/** What becomes of the result of a call: its statement, its uses, and what runs for each shape of it. */
+/** Local queries on how a call's result is used: its statement, its uses, and the branches that match it. */
 
 import { ancestorsOf, enclosing, type FileFacts, functionClauseOf, parentOf } from '../../elixir/facts';
 import { type Call, type Clause, type Expr, isEnumeration, isUnderscored, tagOf } from '../../elixir/ir';
@@ -19,7 +19,7 @@ export interface Branch {
   readonly body: Expr;
 }
 
-/** The code for each shape of the answer, in `case` and `with`. */
+/** Returns the `case` and `with` branches that match on the call's result. */
 export function branchesFor(file: FileFacts, call: Call): readonly Branch[] {
   return answersOf(file, call).flatMap((answer): readonly Branch[] => {
     const parent = parentOf(file, answer);
@@ -32,24 +32,24 @@ export function branchesFor(file: FileFacts, call: Call): readonly Branch[] {
   });
 }
 
-/** Whether a pattern takes `{:error, …}`. */
+/** Whether the pattern is an `{:error, …}` tuple. */
 export function takesError(pattern: Expr): boolean {
   return tagOf(pattern) === 'error';
 }
 
-/** Whether more follows in its block, so that nothing takes its value. */
+/** Whether `e` is in a block but not last, so its value is discarded. */
 export function isStatement(file: FileFacts, e: Expr): boolean {
   const parent = parentOf(file, e);
   return parent?.kind === 'block' && parent.body.at(-1) !== e;
 }
 
-/** A statement, or bound to `_`. */
+/** Whether `e` is a non-final statement, or is bound to an underscored variable. */
 export function isDiscarded(file: FileFacts, e: Expr): boolean {
   const parent = parentOf(file, e);
   return isStatement(file, e) || (parent?.kind === 'match' && isUnderscored(parent.pattern));
 }
 
-/** The patterns that the value meets right where it stands. */
+/** Returns the patterns that the value is matched against directly, without following variables. */
 export function patternsAt(file: FileFacts, e: Expr): readonly Expr[] {
   const parent = parentOf(file, e);
   return parent?.kind === 'case'
@@ -59,7 +59,7 @@ export function patternsAt(file: FileFacts, e: Expr): readonly Expr[] {
       : [];
 }
 
-/** A statement, or the result of the function that `each` runs. */
+/** Whether the call is a non-final statement, or the result of a callback passed to `each`. */
 export function isUnread(file: FileFacts, call: Call): boolean {
   const fn = enclosing(file, call, 'fn');
   const each = fn?.clauses.some(({ body }) => resultsOf(body).includes(call)) ? parentOf(file, fn) : undefined;
@@ -72,7 +72,7 @@ export function listGivenTo(file: FileFacts, capture: Expr): Expr | undefined {
   return loop?.kind === 'call' && isEnumeration(loop) && loop.args[0] !== capture ? loop.args[0] : undefined;
 }
 
-/** `if call()`, `if value = call()`, `call() && …`. */
+/** Matches `if call()`, `if value = call()`, `!call()`, `call() && …` and `call() || …`. */
 export function isTruthTest(file: FileFacts, call: Call): boolean {
   const parent = parentOf(file, call);
   if (parent?.kind === 'if') return parent.condition === call;
@@ -83,7 +83,7 @@ export function isTruthTest(file: FileFacts, call: Call): boolean {
   return holder?.kind === 'if' && holder.condition === parent;
 }
 
-/** The statement that holds `e`: what stands directly in a block, or is the whole body of a clause or branch. */
+/** Returns the statement that contains `e`: a direct child of a block, or the whole body of a clause or branch. */
 export function statementOf(file: FileFacts, e: Expr): Expr {
   let below = e;
   for (const above of ancestorsOf(file, e)) {
@@ -94,7 +94,7 @@ export function statementOf(file: FileFacts, e: Expr): Expr {
   return below;
 }
 
-/** `e` or `pattern = e`, as the whole of a statement. */
+/** Whether the statement is exactly `e` or `pattern = e`. */
 export const isWholeOf = (statement: Expr, e: Expr): boolean => statement === e || (statement.kind === 'match' && statement.value === e);
 
 /** The statements that follow a statement in its block. */
@@ -114,18 +114,18 @@ export function endsFunction(file: FileFacts, statement: Expr): boolean {
 }
 
 export type Use =
-  /** Taken as it is: returned, bound and never looked at, dropped. */
+  /** Not inspected. `unused`: discarded, or bound and never read. `returned`: returned, or put into a collection or string. */
   | { readonly kind: 'unused' | 'returned' }
   /** Matched against patterns: `case`, `with`, `=`. */
   | { readonly kind: 'matched'; readonly patterns: readonly Expr[]; readonly clauses?: readonly Clause[]; readonly at: Expr }
-  /** Handed to an operator, a function, a loop. */
+  /** Passed to an operator, a function, a condition or a loop. */
   | { readonly kind: 'operand'; readonly by: Expr; readonly at: Expr };
 
-/** What is done with the value of `e`, followed through variables that hold it whole. */
+/** Returns the uses of the value of `e` in its function, following variables that are bound to the whole value. */
 export function usesOfValue(file: FileFacts, e: Expr): readonly Use[] {
   const uses: Use[] = [];
   const reached = new Set([e]);
-  // What is added while this goes on is reached, too: each place once, however many ways lead to it.
+  // A worklist: iterating a Set also visits the items added meanwhile, each once.
   for (const next of reached) {
     const use = useOf(file, next);
     if (Array.isArray(use)) for (const place of use) reached.add(place);
@@ -144,7 +144,7 @@ export const isCompared = (file: FileFacts, e: Expr): boolean =>
 export const patternsMatching = (file: FileFacts, e: Expr): readonly Expr[] =>
   usesOfValue(file, e).flatMap((use) => (use.kind === 'matched' ? use.patterns : []));
 
-/** What is done with the value right there, or the places where it is next. */
+/** Returns the immediate use of a value, or the expressions that it flows to next. */
 export function useOf(file: FileFacts, e: Expr): Use | Expr[] {
   const parent = parentOf(file, e);
   if (!parent) return { kind: 'returned' };

@@ -13,10 +13,10 @@ export const parameterSlots =
   (variable) =>
     parameterOf(file, variable);
 
-/** A slot is its name between two noncharacters. `(` marks an operand, and `^` a pinned variable. */
+/** Matches a slot: its name between two Unicode noncharacters. A leading `(` marks an operand, and `^` a pinned variable. */
 const slots = /\uFDE0([(^]?)([^\uFDE0\uFDE1]*)\uFDE1/g;
 
-/** The code of `e` after `edits`, as if it began at column 0. */
+/** Returns the source of `e` with `edits` applied and variables replaced by slots, dedented to column 0. */
 export function templateOf(file: FileFacts, e: Expr, slotOf: Slots, edits: readonly TextEdit[] = []): string {
   const marks = [...descendants(e)].flatMap((part): TextEdit[] => {
     const name = part.kind === 'variable' && !edits.some(({ range }) => contains(range, part.range)) ? slotOf(part) : undefined;
@@ -40,7 +40,9 @@ function placeOf(file: FileFacts, variable: Expr): string {
 
 export const slot = (name: string | number): string => `\uFDE0${name}\uFDE1`;
 
-/** For each parameter the argument of a call; undefined where its default applies. Elixir fills the last defaults first. */
+/**
+ * Returns the call's argument for each parameter, or undefined where the default applies. Elixir omits the rightmost optional ones first.
+ */
 export function argumentsFor({ args }: Call, defaults: readonly (string | undefined)[]): readonly (Expr | undefined)[] {
   const optional = defaults.flatMap((each, at) => (each === undefined ? [] : at));
   const [omitted, given] = [optional.slice(optional.length - (defaults.length - args.length)), [...args]];
@@ -54,7 +56,7 @@ export const defaultsOf = (file: FileFacts, { clause, defaults }: FunctionClause
 /** The name of each slot, as often as it occurs. */
 export const slotsIn = (template: string): readonly string[] => [...template.matchAll(slots)].map(([, , name = '']) => name);
 
-/** Undefined where a slot has no value, or where something other than a variable would be pinned. */
+/** Substitutes code for each slot. Undefined if a slot has no value, or if something other than a variable would be pinned. */
 export function filled(template: string, codeFor: (slot: string) => string | undefined): string | undefined {
   let isWhole = true;
   const code = template.replace(slots, (_, place: string, name: string) => {
@@ -65,7 +67,7 @@ export function filled(template: string, codeFor: (slot: string) => string | und
   return isWhole ? code : undefined;
 }
 
-/** In parentheses, if it has an operator outside of brackets. */
+/** Wraps the code in parentheses if it may have an operator outside brackets. */
 export function asOperand(code: string): string {
   let outside = code.replace(/"[^"]*"/g, '');
   for (let before = ''; before !== outside; ) [before, outside] = [outside, outside.replace(/[([{][^()[\]{}]*[)\]}]/g, '')];

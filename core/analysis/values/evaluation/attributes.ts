@@ -1,10 +1,10 @@
-/** What a module attribute stands for where it is read. */
+/** Resolves a read of a module attribute to its value. */
 
 import { type FileFacts, firstFrom, type ModuleDef, moduleOf, onceFor } from '../../../elixir/facts';
 import type { Attribute, Expr } from '../../../elixir/ir';
 import { contains } from '../../../text/positions';
 
-/** The value last written to an attribute before it is read; undefined for attributes that collect, and where a branch decides. */
+/** Returns the value last assigned before the read. Undefined for an attribute that may accumulate, or is conditionally reassigned. */
 export function writtenTo(file: FileFacts, e: Attribute): Expr | undefined {
   const module = moduleOf(file, e);
   if (!module || accumulatingIn(module).has(e.name)) return undefined;
@@ -18,7 +18,7 @@ export function writtenTo(file: FileFacts, e: Attribute): Expr | undefined {
   return isChosen && !contains(around.range, e.range) ? undefined : last;
 }
 
-/** Attributes that collect all values written to them. */
+/** The attributes declared with `register_attribute`, which may accumulate their values. */
 const accumulatingIn = onceFor((module: ModuleDef): ReadonlySet<string> => {
   const names = new Set<string>();
   for (const statement of module.body) {

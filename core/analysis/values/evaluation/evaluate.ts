@@ -1,8 +1,8 @@
 /**
- * What expressions come to: literals, the variables, attributes and functions of the same file that name them,
- * and the few functions that configuration is put together with. Anything else is unknown, never guessed.
+ * A partial evaluator. It handles literals, the file's variables, attributes and functions, and the library functions that are common in
+ * configuration. Anything else is unknown, never guessed.
  *
- * Total: every expression of a file is evaluated at most once; cycles and deep chains are unknown.
+ * It always terminates: each expression is evaluated at most once, and cycles and deep chains are unknown.
  */
 
 import { type FileFacts, groupBy, onceFor } from '../../../elixir/facts';
@@ -36,14 +36,14 @@ const depthLimit = 200;
 
 interface State {
   readonly file: FileFacts;
-  /** By the id of the expression. */
+  /** Memoized values, by expression id. */
   readonly values: Map<number, Value>;
   readonly at: (e: Expr) => Value;
   readonly taken: Taken | undefined;
   depth: number;
 }
 
-/** The part that a branching expression comes to, where that is assumed; null for a branch that is not written. */
+/** Returns the branch that is assumed to run: null for a missing one (`if` without `else`), undefined for no assumption. */
 export type Taken = (branching: Expr) => Expr | null | undefined;
 
 const stateOf = onceFor((file: FileFacts) => newState(file));
@@ -53,7 +53,7 @@ export function evaluate(file: FileFacts, e: Expr): Value {
   return valueIn(stateOf(file), e);
 }
 
-/** The atom, module, number or text that an expression comes to: `:users`, `Shop.Cache`, `5000`. */
+/** Evaluates an expression to an atom, module, number or string, as text: `:users`, `Shop.Cache`, `5000`. Otherwise undefined. */
 export function constantOf(file: FileFacts, e: Expr | undefined): string | undefined {
   const value = !e || e.kind === 'map' || e.kind === 'list' || e.kind === 'fn' ? undefined : evaluate(file, e);
   return value?.kind === 'atom' ? `:${value.value}` : value?.kind === 'number' ? String(value.value) : textOf(value);
@@ -64,10 +64,10 @@ export function numberOf(file: FileFacts, e: Expr | undefined): number | undefin
   return value?.kind === 'number' ? value.value : undefined;
 }
 
-/** What is written for each option, however the list or struct is put together: `[{:name, n} | rest]`, `Keyword.put(options, :name, n)`. */
+/** Returns each option's value expression, however the list or struct is built: `[{:name, n} | rest]`, `Keyword.put(options, :name, n)`. */
 export function optionsIn(file: FileFacts, options: Expr | undefined): ReadonlyMap<string, Expr> {
   if (!options) return new Map();
-  // Options of two branches never hold together.
+  // Skip options that are set in only one branch: those of two branches never apply together.
   const isCertain = ({ expr }: Value) => [...branchesAround(file, expr)].every(({ within }) => contains(within.range, options.range));
   const entries = listOf(evaluate(file, options)).items.flatMap((item) => (isCertain(item) && entryOf(item)) || []);
   return new Map(
@@ -75,7 +75,7 @@ export function optionsIn(file: FileFacts, options: Expr | undefined): ReadonlyM
   );
 }
 
-/** Evaluates expressions of the file as they are when some of its branches are taken. */
+/** Returns an evaluator that assumes the branches that `taken` selects. */
 export function evaluatorWhere(file: FileFacts, taken: Taken): (e: Expr) => Value {
   return newState(file, taken).at;
 }
@@ -97,7 +97,7 @@ function valueIn(state: State, e: Expr): Value {
     return value;
   } finally {
     state.depth--;
-    // Where the budget of a rule ran out, the next one asks again.
+    // If the rule's step budget ran out, drop the placeholder so that the next rule evaluates this again.
     if (value) state.values.set(e.id, value);
     else state.values.delete(e.id);
   }
@@ -237,7 +237,7 @@ function variable(state: State, e: Variable): Value {
   return source?.from === 'element' && source.path.length === 0 ? join(e, listOf(valueIn(state, source.expr)).items) : defined(state, e);
 }
 
-/** A function of the same file is what its clauses come to; parameters are unknown. */
+/** Evaluates a name as the join of its definitions: for a function of the file, its clause bodies, with parameters unknown. */
 function defined(state: State, e: Expr): Value {
   const values = definitionsOf(state.file, e).map(state.at);
   return values.length === 1 ? (values[0] as Value) : join(e, values);

@@ -1,4 +1,4 @@
-/** The library functions that configuration is put together with, over values. */
+/** The evaluator's models of the library functions that are common in configuration. */
 import { type Call, calledName, children, type Expr } from '../../../elixir/ir';
 import { directoryOf, normalisePath } from '../../../text/paths';
 import {
@@ -20,7 +20,7 @@ import {
   without,
 } from './value';
 
-/** An argument by its index; unknown where there is none. */
+/** Evaluates the argument at an index. A missing argument is unknown. */
 type Argument = (index: number) => Value;
 
 /** The value of a call, or undefined for functions that are not known. */
@@ -40,7 +40,7 @@ type LibraryFunction = (e: Call, argument: Argument, at: (e: Expr) => Value) => 
 
 const functions = new Map<string, LibraryFunction>();
 
-/** Most calls are told by these to be unknown, before a full name is made. */
+/** The unqualified names in `functions`, to reject most calls without building their full name. */
 const shortNames = new Set<string>();
 
 const withoutModule = (name: string): string => name.slice(name.lastIndexOf('.') + 1);
@@ -52,7 +52,7 @@ function define(names: string, function_: LibraryFunction): void {
   }
 }
 
-// --- where values come from
+// --- environment and configuration
 
 define('config_env Mix.env', (e) => unknown(e, { kind: 'environment' }));
 
@@ -122,10 +122,10 @@ define('Enum.map', (e, argument, at) => {
   );
 });
 
-/** The list with other items, or fewer. */
+/** Marks a list as open: it may have other items, or fewer. */
 const openList = (e: Expr, value: Value): Value => ({ ...listOf(value), open: true, expr: e });
 
-// --- texts
+// --- strings
 
 define('String.to_atom String.to_existing_atom', (e, argument) => toAtom(e, argument(0)));
 
@@ -146,7 +146,7 @@ function toAtom(e: Expr, given: Value): Value {
   return known === undefined ? passed(e, given) : { kind: 'atom', value: known, expr: e };
 }
 
-/** A conversion of a value that is not known keeps where it comes from. */
+/** Returns an unknown value that keeps the source of `given`, such as its environment variable, across a conversion. */
 function passed(e: Expr, given: Value): Value {
   return given.kind === 'unknown' && given.source ? unknown(e, given.source) : unknown(e);
 }
@@ -172,7 +172,7 @@ define('to_timeout', (e, argument) => {
     : unknown(e);
 });
 
-// --- paths: `/` in front stands for the project's root
+// --- paths: a leading `/` means the project's root
 
 define('Path.expand', (e, argument) =>
   pathFrom(e, [argument(0), ...(e.args.length > 1 ? [argument(1)] : [])], (path, from = '') =>

@@ -1,4 +1,4 @@
-/** What expressions come to, and how such values are put together. */
+/** The evaluator's abstract values, and operations on them. */
 import type { Expr } from '../../../elixir/ir';
 
 interface Known {
@@ -22,7 +22,7 @@ export interface TextValue extends Known {
   readonly kind: 'text';
   readonly parts: readonly (string | Value)[];
 }
-/** A tuple, and an entry of a keyword list or map: then two items, and `expr` is mostly the pair. */
+/** A tuple. Also represents an entry of a keyword list or map, with two items; `expr` is then usually the pair. */
 export interface TupleValue extends Known {
   readonly kind: 'tuple';
   readonly items: readonly Value[];
@@ -30,7 +30,7 @@ export interface TupleValue extends Known {
 export interface ListValue extends Known {
   readonly kind: 'list';
   readonly items: readonly Value[];
-  /** There may be other items, or fewer. */
+  /** Whether the real list may have other items, or fewer. */
   readonly open: boolean;
 }
 export interface MapValue extends Known {
@@ -39,7 +39,7 @@ export interface MapValue extends Known {
   readonly open: boolean;
   readonly struct?: string;
 }
-/** One of these, by a condition that is not known here. */
+/** One of several values, depending on an unknown condition. */
 export interface EitherValue extends Known {
   readonly kind: 'either';
   readonly options: readonly Value[];
@@ -47,18 +47,18 @@ export interface EitherValue extends Known {
 export interface UnknownValue extends Known {
   readonly kind: 'unknown';
   readonly source?: Source;
-  /** What holds where the source has nothing. */
+  /** The default that applies if the source is unset. */
   readonly fallback?: Value;
 }
 export type Value = AtomValue | ModuleValue | NumberValue | TextValue | TupleValue | ListValue | MapValue | EitherValue | UnknownValue;
 
-/** Where an unknown value will come from: a variable of the system, the application's environment, or Mix's environment. */
+/** Where an unknown value comes from at run time: an OS environment variable, the application environment, or `Mix.env()`. */
 export type Source =
   | { readonly kind: 'variable'; readonly name: string }
   | { readonly kind: 'configuration'; readonly app: string; readonly key: string }
   | { readonly kind: 'environment' };
 
-/** Larger values are not followed: what is put together in a loop or doubled again and again stays small. */
+/** Size limits, so that values built in a loop or by repeated doubling stay small. Beyond them a value is open or unknown. */
 const itemLimit = 1000;
 const textLimit = 10_000;
 const partLimit = 200;
@@ -94,7 +94,7 @@ export function entryOf(item: Value): Entry | undefined {
   return name === undefined ? undefined : { name, key, value, expr: item.expr };
 }
 
-/** The name that a value is as a key: of an atom or module. */
+/** Returns the name of an atom or module, for use as a key. */
 export function keyOf(value: Value): string | undefined {
   if (value.kind === 'atom') return value.value;
   return value.kind === 'module' ? value.name : undefined;
@@ -116,10 +116,10 @@ export function textOf(value: Value | undefined): string | undefined {
   return value.parts.every((p) => typeof p === 'string') ? value.parts.join('') : undefined;
 }
 
-/** Stands for the name of Mix's environment in a template. */
+/** The placeholder for `Mix.env()` in a template. */
 export const environmentMark = '\u0000';
 
-/** Like `textOf`, with `environmentMark` where Mix's environment is put in. */
+/** Like `textOf`, with `environmentMark` wherever `Mix.env()` is interpolated. */
 export function templateOf(value: Value | undefined): string | undefined {
   if (value?.kind === 'unknown') return value.source?.kind === 'environment' ? environmentMark : undefined;
   if (value?.kind !== 'text') return textOf(value);
@@ -132,7 +132,7 @@ export function templateOf(value: Value | undefined): string | undefined {
   return text;
 }
 
-/** The values that this one may be. */
+/** Returns the alternatives of an `either`, or else the value itself. */
 export function optionsOf(value: Value): readonly Value[] {
   return value.kind === 'either' ? value.options : [value];
 }
@@ -142,7 +142,7 @@ export function isNil(value: Value): boolean {
   return value.kind === 'atom' && value.value === 'nil';
 }
 
-/** What is known of a value as a list; an open empty one where it may be anything. */
+/** Converts a value to a list. Returns an empty, open list if nothing is known about its items. */
 export function listOf(value: Value): ListValue {
   if (value.kind === 'list') return value;
   if (value.kind === 'map') return { kind: 'list', items: value.items, open: value.open, expr: value.expr };
@@ -151,7 +151,7 @@ export function listOf(value: Value): ListValue {
   return list(value.expr, [...items], true);
 }
 
-// --- making
+// --- constructors
 
 export function unknown(expr: Expr, source?: Source, fallback?: Value): UnknownValue {
   if (!source && !fallback) return { kind: 'unknown', expr };
@@ -177,7 +177,7 @@ export function text(expr: Expr, pieces: readonly (string | Value)[]): Value {
   return { kind: 'text', parts, expr };
 }
 
-/** What a value adds to a text that it is put into. */
+/** Returns the string parts that a value contributes when it is interpolated. */
 export function piecesOf(value: Value): readonly (string | Value)[] {
   if (value.kind === 'text') return value.parts;
   if (value.kind === 'number') return [String(value.value)];
@@ -185,7 +185,7 @@ export function piecesOf(value: Value): readonly (string | Value)[] {
   return value.kind === 'atom' ? [value.value] : [value];
 }
 
-/** A text from a template of `templateOf`. */
+/** The inverse of `templateOf`. */
 export function fromTemplate(expr: Expr, template: string): Value {
   const pieces = template.split(environmentMark);
   return text(
@@ -194,7 +194,7 @@ export function fromTemplate(expr: Expr, template: string): Value {
   );
 }
 
-/** One of several values. Lists become one open list, so that what a condition adds is not lost. */
+/** Joins the values of several branches. Lists merge into one open list, so that conditionally added items are kept. */
 export function join(expr: Expr, values: readonly Value[]): Value {
   if (values.length === 0) return unknown(expr);
   const options = new Set<Value>();
@@ -262,6 +262,6 @@ export function range(expr: Expr, from: Value, to: Value): Value {
   return list(expr, items, !(count <= itemLimit));
 }
 
-/** The variable of the system that the value is read from. */
+/** Returns the name of the OS environment variable that the value is read from. */
 export const variableReadBy = (value: Value | undefined): string | undefined =>
   value?.kind === 'unknown' && value.source?.kind === 'variable' ? value.source.name : undefined;

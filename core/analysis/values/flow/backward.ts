@@ -1,4 +1,4 @@
-/** Follows a value back to where it is made, within one file. `solver/flow.ts` goes on in the other files. */
+/** Backward data flow within one file. `solver/flow.ts` continues a trace into other files. */
 
 import {
   callsTo,
@@ -21,25 +21,25 @@ import { below, each, everything, isWildcard, type Part, patternAround, placeIn,
 import { childOptionsIn, keyOf, type Place, placeRead, storedBy, tagIn, writesTo } from './places';
 
 /**
- * What a rule says of its values. Each function is asked about the part `path` of `e`, for every expression on the way, in this order. A parameter or
- * a received message is visited as its whole pattern. `isEntered` is true inside a call that the way has entered.
+ * Configures a backward trace. `stopAt`, `from` and `through` are called in that order for each visited expression `e`, where `path`
+ * selects the traced part of it. A parameter or received message is visited as its whole pattern. `isEntered` is true inside a callee.
  */
 export interface Flow<Found> {
   /** A barrier: the value is not followed past it. */
   stopAt?(file: FileFacts, e: Expr, path: Selectors): boolean;
-  /** A source: what there is to say of it. It is not followed further. */
+  /** Identifies a source: returns data about it, which ends this branch of the trace, or false or undefined to continue. */
   from?(file: FileFacts, e: Expr, path: Selectors, isEntered?: boolean): Found | false | undefined;
-  /** A step of the rule's own, in place of the usual one. */
+  /** Returns the parts to visit next, replacing the default step. Undefined keeps the default. */
   through?(file: FileFacts, e: Expr, path: Selectors): readonly Part[] | undefined;
-  /** Where a way goes on in a function that it enters, in place of the function's results. */
+  /** Returns the parts to visit on entering a function, instead of its return values. */
   inside?(file: FileFacts, def: FunctionDef, path: Selectors): readonly Part[];
-  /** Where a way would end, except at a barrier: the parts with which it goes on. */
+  /** Called where the trace would end, except at a barrier. May return parts with which to continue. */
   beyond?(file: FileFacts, end: End): readonly Part[] | undefined;
-  /** The kinds of ports through which it is followed into other files. All by default; each costs the parsing of those files. */
+  /** The kinds of ports through which the trace enters other files. All by default; each costs parsing those files. */
   readonly crosses?: readonly Port['kind'][];
-  /** The result of an operator, an interpolation or an unknown function comes from all its operands, as it does for the path `everything`. */
+  /** Whether the result of an operator, interpolation or unknown function derives from all its operands, as for the path `everything`. */
   readonly isComputed?: boolean;
-  /** Steps of the rule's own, in addition to the others. */
+  /** Returns parts to visit in addition to those of `through` or the default step. */
   besides?(file: FileFacts, e: Expr, path: Selectors): readonly Part[];
   /** How many nested calls are remembered, so that a parameter leads back only to the call that was entered. 3 by default. */
   readonly frames?: number;
@@ -47,7 +47,7 @@ export interface Flow<Found> {
   readonly limit?: number;
 }
 
-/** A call that was entered, by ids; `call` is undefined for one in another file. */
+/** A call that the trace has entered, as expression ids. `call` is undefined if the caller is in another file. */
 export interface Frame {
   readonly def: number;
   readonly call: number | undefined;
@@ -72,18 +72,18 @@ export type Port =
   /** An argument of the call through which the file was entered. */
   | { readonly kind: 'caller'; readonly index: number };
 
-/** Where a way ends without a source. At a `literal` and a `barrier` it is certain that none lies behind. */
+/** Where a trace ends without finding a source. Only `literal` and `barrier` rule out a source further back. */
 export interface End {
   readonly kind: 'literal' | 'barrier' | 'operator' | 'call' | 'parameter' | 'message' | 'stored' | 'unknown';
   readonly at: Visit;
-  /** Other files may know more about this part of the port. */
+  /** The port and path at which the trace can continue in other files. */
   readonly port?: readonly [Port, Selectors] | undefined;
-  /** This file has callers or writers, which were followed. */
+  /** Whether this file has callers or writers for the port, which were followed. */
   readonly isSupplied?: boolean;
 }
 
 export interface Trace<Found> {
-  /** The nearest first. */
+  /** Sorted nearest first. */
   readonly sources: readonly { readonly found: Found; readonly at: Visit }[];
   readonly ends: readonly End[];
   readonly visits: readonly Visit[];
@@ -92,14 +92,17 @@ export interface Trace<Found> {
 /** A place or a parameter with more writers than this is not followed, unless the flow has no limit. */
 const writerLimit = 28;
 const pathLimit = 6;
-/** A value that is fed back into its own container has exponentially many paths. An expression is asked for this many deep ones. */
+/**
+ * A value that is fed back into its own container has exponentially many paths, so each expression is visited with at most this many deep
+ * ones.
+ */
 const deepPathLimit = 16;
 
 export function traceBack<Found>(file: FileFacts, flow: Flow<Found>, start: readonly Part[], frames: readonly Frame[] = []): Trace<Found> {
   return new Tracer(file, flow).run(start, frames);
 }
 
-/** The parameter whose whole pattern `e` is. */
+/** If `e` is the whole pattern of a function parameter, returns its clause and index. */
 export function parameterAt(file: FileFacts, e: Expr): { readonly owner: FunctionClause; readonly index: number } | undefined {
   const owner = file.owners.get(file.parents[e.id] ?? -1);
   const index = owner?.clause.patterns.indexOf(e) ?? -1;
@@ -111,7 +114,10 @@ const idOf = (def: FunctionDef): number => def.clauses[0]?.clause.id ?? -1;
 const defaultOf = (def: FunctionDef, index: number): Expr | undefined =>
   def.clauses.find(({ defaults }) => defaults.has(index))?.defaults.get(index);
 
-/** Which of so many arguments a parameter gets; -1 where it has its default. The last defaults are left out first. */
+/**
+ * Returns the argument position for parameter `index` in a call of this arity, or -1 if it takes its default. The rightmost optional
+ * parameters are omitted first.
+ */
 function positionOf(def: FunctionDef, index: number, arity: number): number {
   if (arity === def.arity) return index;
   const all = Array.from({ length: def.arity }, (_, at) => at);
@@ -123,7 +129,7 @@ function positionOf(def: FunctionDef, index: number, arity: number): number {
 export const parametersAt = (def: FunctionDef, position: number, arity: number): readonly Expr[] =>
   def.clauses.flatMap(({ clause }) => clause.patterns.filter((_, index) => positionOf(def, index, arity) === position));
 
-/** What a file passes into a port, and the frame in which that stands. */
+/** Returns the values that this file passes into a port, and the call frames to trace them with. */
 export function partsAt(file: FileFacts, port: Port, path: Selectors, flow?: Flow<unknown>): readonly [readonly Part[], Frame[]] {
   if (port.kind === 'caller') return [[], []];
   if (port.kind === 'result') {
@@ -187,7 +193,7 @@ class Tracer<Found> {
     return paths.size > deepPathLimit;
   }
 
-  /** All that the whole value contains includes all that one of its parts does. */
+  /** Over-approximates a path that ends in `everything` by tracing the whole value's contents. Any other path becomes unknown. */
   private widen(at: Visit): void {
     if (at.path.at(-1) === everything) this.add([[at.e, [everything]]], at, at.frames);
     else this.end('unknown', at);
@@ -209,7 +215,7 @@ class Tracer<Found> {
     return this.add(parts ?? [], at, at.frames);
   }
 
-  /** A value that is made here has no inputs, but its parts may have. */
+  /** Continues with `parts`. If there are none and the whole value is traced, ends the trace at a literal. */
   private made(at: Visit, parts: readonly Part[]): readonly Part[] {
     return at.path.length === 0 && parts.length === 0 ? this.end('literal', at) : parts;
   }
@@ -224,7 +230,7 @@ class Tracer<Found> {
     return each(operands, [everything]);
   }
 
-  /** The parts from which this one is directly taken. */
+  /** The default step: returns the parts that the visited part directly comes from. */
   private inputsOf(at: Visit): readonly Part[] {
     const { file } = this;
     const { e, path } = at;
@@ -296,7 +302,7 @@ class Tracer<Found> {
     const [pattern, way] = patternAround(this.file, binding.at);
     const path = [...way, ...at.path];
     const holder = clause && parentOf(this.file, clause);
-    // Of a list that is written out, a pattern takes the item at its position.
+    // When a literal is destructured, go straight to the matching item.
     const written = source.from === 'value' && partOf(source.expr, source.path);
     if (source.from === 'value') return [written ? [written, at.path] : [source.expr, path]];
     if (source.from === 'accumulator') {
@@ -325,7 +331,7 @@ class Tracer<Found> {
     return this.computed('call', at, module ? [{ kind: 'result', module, name, arity: args.length }, path] : undefined);
   }
 
-  /** What this file writes to a place, in whichever call. */
+  /** Continues at every write to the place in this file, discarding the call frames. */
   private ofPlace(at: Visit, place: Place, path: Selectors): readonly Part[] {
     const { length } = writesTo(this.file, place);
     const key = `${keyOf(place)} ${path.join()}`;
@@ -337,7 +343,7 @@ class Tracer<Found> {
     return this.add(partsAt(this.file, place, path)[0], at, []);
   }
 
-  /** What a function is given by the calls that take it as an argument, or that apply it. */
+  /** Returns the values passed to parameter `index` of a closure or capture, by the calls that receive or apply it. */
   private ofArgument(at: Visit, fun: Expr, index: number): readonly Part[] {
     const { file } = this;
     const takers = answersOf(file, fun).flatMap((use) => parentOf(file, use) ?? []);
@@ -396,7 +402,7 @@ class Tracer<Found> {
   }
 }
 
-/** A field that a map or a keyword list sets hides that of its base. */
+/** Returns the children of a tuple, list or map literal that `path` selects. A key that a map update sets hides that of its base. */
 function partsOfConstructor(file: FileFacts, e: Expr, path: Selectors): readonly Part[] {
   const held = children(e);
   const parts = held.flatMap((child) => {

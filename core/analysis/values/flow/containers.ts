@@ -7,7 +7,7 @@ import { doesAny } from '../../../libraries/functions';
 import { definitionOf, resultsOf, resultsOfFunction } from '../data-flow';
 import { accessPathOf, below, each, isWildcard, type Part, type Selectors, underKey, values, within } from './parts';
 
-/** What a function that is passed as an argument returns. */
+/** Returns the result expressions of a callback argument, or the argument itself if it cannot be resolved. */
 export function returnedBy(file: FileFacts, given: Expr | undefined): readonly Expr[] {
   const fun = given?.kind === 'variable' ? definitionOf(file, given) : given;
   if (fun?.kind === 'fn') return fun.clauses.flatMap(({ body }) => resultsOf(body));
@@ -16,7 +16,7 @@ export function returnedBy(file: FileFacts, given: Expr | undefined): readonly E
   return def ? resultsOfFunction(def) : fun ? [fun] : [];
 }
 
-/** The result has all or some of the items of the first argument. */
+/** Matches functions whose result has all or some of the items of their first argument. */
 export const keepsItems =
   /^(?:(?:Enum|Stream|Map|MapSet|List|Keyword)\.(?:filter|reject|delete|drop|take|take_while|drop_while|take_random|slice|sort|sort_by|shuffle|reverse|uniq|uniq_by|dedup|to_list|keydelete|from_struct|flatten|wrap|validate!)|Kernel\.(?:tl|tap|dbg)|:lists\.(?:u?sort|reverse)|Task\.await(?:_many)?)$/;
 export const picksItem = /^(?:Enum\.(?:find|at|fetch!|min|max|min_by|max_by|random)|List\.(?:first|last|keyfind)|Kernel\.hd)$/;
@@ -121,7 +121,7 @@ export function resultParts(file: FileFacts, call: Call, path: Selectors): reado
   }
 }
 
-/** An `Ecto.Multi` stands for its changes: the result of each step under the step's name. */
+/** Models an `Ecto.Multi` as its map of changes: each step's result under the step's name. */
 function changesOf(file: FileFacts, call: Call, path: Selectors): readonly Part[] | undefined {
   const [multi, name, value] = call.args;
   if (/^(?:merge|append|prepend)$/.test(call.name)) return each([multi, ...returnedBy(file, name)], path);
@@ -137,7 +137,7 @@ function changesOf(file: FileFacts, call: Call, path: Selectors): readonly Part[
   ];
 }
 
-/** What a call passes to the function that it is given, as argument `index`. */
+/** Returns the values that a higher-order call passes as argument `index` of its callback. Undefined for an unknown function. */
 export function argumentParts(call: Call, index: number, path: Selectors): readonly Part[] | undefined {
   const [first, second] = call.args;
   if (!first) return undefined;

@@ -1,4 +1,4 @@
-/** Follows a value to where it is used, within one file. `solver/flow.ts` goes on in the other files. */
+/** Forward data flow within one file: follows a value to its uses. `solver/flow-onward.ts` continues into other files. */
 
 import { type FileFacts, functionClauseOf, parentOf } from '../../../elixir/facts';
 import { type Call, children, type Expr } from '../../../elixir/ir';
@@ -9,7 +9,7 @@ import { parametersAt } from './backward';
 import { argumentParts, resultParts, returnedBy } from './containers';
 import { below, each, overlap, type Part, placeIn, type Selectors, underKey, values } from './parts';
 
-/** `e` holds the value at `path`; a function holds what it returns at `result`. */
+/** An expression `e` that contains the traced value at `path`. For a closure, the selector `result` means its return value. */
 export interface Holder {
   readonly e: Expr;
   readonly path: Selectors;
@@ -19,24 +19,27 @@ export interface Holder {
 }
 
 export interface Use extends Holder {
-  /** `test`: a condition or a guard. `pattern`: it is taken apart or compared there. `returned`: to callers outside of the file. */
+  /**
+   * `test`: in a condition or guard. `pattern`: destructured or compared. `returned`: to callers outside the file. `operand`: any other
+   * use.
+   */
   readonly kind: 'operand' | 'test' | 'pattern' | 'returned';
-  /** The expression that takes it, the pattern, or the clause that returns it. */
+  /** The expression that consumes the value, the pattern that matches it, or the clause that returns it. */
   readonly by: Expr;
 }
 
-/** What a rule says of the uses of its values. */
+/** Configures a forward trace. */
 export interface Onward<Found> {
-  /** Whether `by` is a use, although the value could be followed through it. */
+  /** Whether to treat `by` as a use, although the value could be followed through it. */
   stopAt?(file: FileFacts, by: Expr, at: Holder): boolean;
-  /** What there is to say of a sink, or where the value is next. Undefined leaves the use open. */
+  /** Classifies a use: returns data about a sink, or the parts to follow next. Undefined adds the use to `open`. */
   to(file: FileFacts, use: Use): Found | readonly Part[] | undefined;
 }
 
 export interface Uses<Found> {
   readonly sinks: readonly { readonly found: Found; readonly at: Use }[];
   readonly open: readonly Use[];
-  /** The value gets to more places than are followed. */
+  /** Whether the trace stopped at a limit, so there may be more uses. */
   readonly isCut: boolean;
 }
 
@@ -47,7 +50,7 @@ const pathLimit = 6;
 export const boundIn = (file: FileFacts, pattern: Expr): readonly Part[] =>
   pattern.kind === 'variable' ? each(usesOfPattern(file, pattern), []) : children(pattern).flatMap((part) => boundIn(file, part));
 
-/** `start` may also be the pattern of a parameter. */
+/** Traces the values in `start` to their uses. A start expression may also be the pattern of a parameter. */
 export function traceForward<Found>(
   file: FileFacts,
   flow: Onward<Found>,
@@ -180,12 +183,12 @@ export function traceForward<Found>(
   return { sinks, open, isCut: false };
 }
 
-/** Where a constructor holds a child; of `name: value` the value, under that name. */
+/** Returns a constructor's child and its path in the constructor. For `name: value`, returns the value and `.name`. */
 function heldBy(parent: Expr, child: Expr): readonly [Expr, Selectors | undefined] {
   return child.kind === 'pair' && underKey(child.key) !== values ? [child.value, underKey(child.key)] : [child, placeIn(parent, child)];
 }
 
-/** Where the result of a library function holds the value: `resultParts`, read the other way round. */
+/** Returns where the traced value ends up in a library call's result. The inverse of `resultParts`. */
 function resultsHolding(file: FileFacts, call: Call, e: Expr, path: Selectors): readonly Part[] | undefined {
   if (!resultParts(file, call, path)) return undefined;
   const [given, wanted] = path[0] === 'result' ? [returnedBy(file, e), path.slice(1)] : [[e], path];

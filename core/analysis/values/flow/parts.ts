@@ -1,34 +1,37 @@
-/** Names a value inside another one. A map is a collection of `{key, value}` tuples, as it is to `Enum`. */
+/** Access paths, which address a value inside another one. A map is modelled as a collection of `{key, value}` tuples, as in `Enum`. */
 
 import { type FileFacts, parentOf } from '../../../elixir/facts';
 import { type Call, type Expr, stringValue, tagOf } from '../../../elixir/ir';
 
 /**
- * Selects a part of a value: `item` of a collection, `.name` a field, `1/2` the second of a pair, `1/` the second of any tuple, `1/2:ok` the second of
- * `{:ok, _}`, `step` the result of one step of an `Ecto.Multi`; or one of the two wildcards.
+ * Selects a part of a value:
+ * - `item`: an element of a collection.
+ * - `.name`: a field.
+ * - `1/2`: index 1 of a pair. `1/`: index 1 of any tuple. `1/2:ok`: index 1 of `{:ok, _}`.
+ * - `step`: the result of one step of an `Ecto.Multi`.
+ * - `**` and `*`: the wildcards below.
  */
 export type Selector = string;
 
 /** Outermost first; empty for the value itself. */
 export type Selectors = readonly Selector[];
 
-/** An expression, and the way to a value inside it. */
+/** An expression, and the path to a value inside it. */
 export type Part = readonly [Expr, Selectors];
 
-/** The value and all that it contains. */
+/** The wildcard for a value and everything that it contains. */
 export const everything = '**';
-/** The same without named fields. */
+/** Like `everything`, but does not descend into named fields. */
 export const unnamed = '*';
-/** The values of a map. */
 export const values: Selectors = ['item', '1/2'];
 
 export const isWildcard = ([first]: Selectors): boolean => first === everything || first === unnamed;
 
-/** The same part of each expression. */
+/** Pairs each expression with `path`, skipping undefined ones. */
 export const each = (exprs: readonly (Expr | undefined)[], path: Selectors): readonly Part[] =>
   exprs.filter((e) => e !== undefined).map((e) => [e, path]);
 
-/** The way to what is stored under a key. */
+/** Returns the path to the value under a key: `.name` for a literal atom or string, otherwise any value of the map. */
 export function underKey(key: Expr | undefined): Selectors {
   const name = key?.kind === 'atom' ? key.value : stringValue(key);
   return name === undefined ? values : [`.${name}`];
@@ -46,7 +49,7 @@ export function overlap(a: Selector, b: Selector): boolean {
   return a.split(/[/:]/).every((piece, at) => !piece || !other[at] || piece === other[at]);
 }
 
-/** What is left of `path` inside the part at `place`; undefined where it leads elsewhere. */
+/** Returns the rest of `path` after the prefix `place`, or undefined if the path leads elsewhere. */
 export function below(place: Selectors, path: Selectors): Selectors | undefined {
   for (const [at, selector] of place.entries()) {
     const wanted = path[at];
@@ -56,7 +59,7 @@ export function below(place: Selectors, path: Selectors): Selectors | undefined 
   return path.slice(place.length);
 }
 
-/** The part `path` of something that holds `e` at `place`. */
+/** Given a container that holds `e` at `place`, translates a path in the container to a part of `e`. Empty if it leads elsewhere. */
 export function within(place: Selectors, e: Expr | undefined, path: Selectors): readonly Part[] {
   const rest = e && below(place, path);
   return e && rest ? [[e, rest]] : [];
@@ -71,7 +74,7 @@ export function placeIn(parent: Expr, child: Expr): Selectors | undefined {
   return parent.base === child ? [] : parent.struct === child ? ['.__struct__'] : ['item'];
 }
 
-/** The whole pattern in which a variable is bound, and the way from there to the variable. */
+/** Returns the whole pattern that binds a variable, and the variable's path inside it. */
 export function patternAround(file: FileFacts, variable: Expr): Part {
   let [pattern, path]: Part = [variable, []];
   for (let parent = parentOf(file, pattern); parent && !/^(?:clause|arrow)$/.test(parent.kind); parent = parentOf(file, pattern)) {
@@ -91,7 +94,7 @@ function isInPattern(file: FileFacts, e: Expr): boolean {
   return parent !== undefined && /^(?:tuple|list|map|pair|match)$/.test(parent.kind) && isInPattern(file, parent);
 }
 
-/** The collection and the way into it that `put_in(a.b[c], …)` or `put_in(a, [:b, c], …)` names. */
+/** Returns the root collection and the access path of `put_in(a.b[c], …)` or `put_in(a, [:b, c], …)`. */
 export function accessPathOf({ args, name }: Call): Part | undefined {
   const [target, keys] = args;
   if (args.length === (name === 'get_in' ? 2 : 3))

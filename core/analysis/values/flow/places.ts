@@ -1,4 +1,4 @@
-/** The places through which values pass outside of calls: process state, Agents, ETS tables, messages and replies, the options of a child. */
+/** Models the places through which values flow other than calls: process state, Agents, ETS tables, messages, replies and child options. */
 
 import { addToGroup, callsTo, type FileFacts, findModule, groupBy, type ModuleDef, moduleOf, onceFor, textOf } from '../../../elixir/facts';
 import { atomOrTagOf, type Call, calledName, type Expr, tagOf } from '../../../elixir/ir';
@@ -8,13 +8,13 @@ import { each, type Part, type Selectors } from './parts';
 
 export interface Place {
   readonly kind: 'state' | 'agent' | 'table' | 'term' | 'init' | 'message' | 'reply';
-  /** The module that it belongs to; empty for a named table or a term. */
+  /** The owning module; empty for a named table or a persistent term. */
   readonly module: string;
-  /** Of a table, a key, or a request; a message has its handler before it: `handle_cast put`. */
+  /** The table name, key or request tag. For a message, the handler and the tag: `handle_cast put`. */
   readonly name: string;
 }
 
-/** The part `from` of `value` becomes the part `way` of a place. */
+/** A write that stores the part of `value` at path `from` into `place`, at path `way`. */
 export interface Write {
   readonly place: Place;
   readonly way: Selectors;
@@ -53,14 +53,14 @@ function returnedIn({ name: module, functions }: ModuleDef): readonly Write[] {
     ]);
 }
 
-/** What a message, or a pattern for one, begins with. */
+/** Returns the tag of a message or message pattern, or an empty string if it has none. */
 export function tagIn(e: Expr | undefined): string {
   return e?.kind === 'match' ? tagIn(e.pattern) || tagIn(e.value) : (atomOrTagOf(e) ?? '');
 }
 
 const ownModule = (file: FileFacts, e: Expr): string => moduleOf(file, e)?.name ?? '';
 
-/** A table by its name; all tables that a module reaches through a variable or a field count as one. */
+/** Identifies an ETS table by name. All tables of a module whose names are not constants count as one. */
 export function tableOf(file: FileFacts, e: Expr): Place {
   const made = definitionOf(file, e);
   const name = made.kind === 'atom' ? made.value : made.kind === 'alias' ? made.name : '';
@@ -83,7 +83,7 @@ function serverOf(file: FileFacts, server: Expr): string {
     : (own?.name ?? '');
 }
 
-/** What a call stores or sends to a process of the project; nothing if it is no such call. */
+/** Returns the writes of a call that stores a value or sends it to a process. Empty for any other call. */
 export function storedBy(file: FileFacts, call: Call): readonly Write[] {
   const [first, second] = call.args;
   if (!first) return [];
@@ -129,7 +129,7 @@ export interface Read {
   readonly fallback?: readonly Part[];
 }
 
-/** The place that a call returns a part of; with `argument`, the place that it passes to its function. */
+/** Returns the place that a call's result is read from or, with `argument`, the place that it passes to its callback. */
 export function placeRead(file: FileFacts, call: Call, path: Selectors, argument?: number): Read | undefined {
   const [first, second, third] = call.args;
   const name = calledName(call);
