@@ -120,6 +120,18 @@ export function embed(label: Embedded, data: object): string {
   return `<!-- netsplit:${label} ${json} -->`;
 }
 
+/**
+ * The part of a section that people may edit while the section stays intact. `earlier` is the section's present content.
+ * `given` replaces an earlier given text or the placeholder, and is added below text that a person typed.
+ */
+export function editable(given: string | undefined, placeholder: string, earlier = ''): string {
+  const [whole, sum, text = ''] = editablePart.exec(earlier) ?? [];
+  const typed = sum === sumOf(text) ? '' : text.replace(placeholder, '').trim();
+  if (whole && (!given || lettersOf(typed).includes(lettersOf(given)))) return whole;
+  const own = given || placeholder;
+  return [`<!-- netsplit:editable sum=${sumOf(own)} -->`, typed, own, '<!-- /netsplit:editable -->'].filter(Boolean).join('\n\n');
+}
+
 /** An id made from a name: `Stock ledger` → `stock-ledger`; never empty. */
 export function slug(name: string): string {
   const plain = name.normalize('NFKD').replace(/\p{M}/gu, '').toLowerCase();
@@ -128,6 +140,7 @@ export function slug(name: string): string {
 }
 
 const marker = /^<!-- netsplit:(begin|end) ([^\s>]+)(?: sum=([0-9a-f]{8}))? -->[ \t]*$/gm;
+const editablePart = /^<!-- netsplit:editable sum=([0-9a-f]{8}) -->((?:(?!^<!-- netsplit:)[\s\S])*?)^<!-- \/netsplit:editable -->/m;
 const embedded = /^<!-- netsplit:(answers|decision) (\{.*\}) -->/gm;
 
 function render(section: Section, eol: string): string {
@@ -144,7 +157,7 @@ function render(section: Section, eol: string): string {
 
 /** A sum over letters and digits only: a formatter that moves white space, bullets and table lines changes nothing, a person's words do. */
 function sumOf(content: string): string {
-  return checksum(lettersOf(content));
+  return checksum(lettersOf(content.replace(editablePart, '')));
 }
 
 /** The letters and digits of a text, which escaping and formatting leave alone. */

@@ -1,5 +1,6 @@
 /** `netsplit verify` on real nodes, in a project below the root of its repository. */
 import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import test from 'node:test';
 import { mixExs, stateOf, writeProject } from '../support/lab';
@@ -36,23 +37,31 @@ test('tells a fix from a refusal and from a silenced finding, and reuses the res
   const root = writeProject({ ...raceFile, 'lib/shop.ex': atomic }, path.join(top, 'app'));
   const verify = (...args: readonly string[]) => startVerify(root, ['--offline', ...args]).ended;
 
-  const untouched = stateOf(top);
-  const fixed = await verify('--format', 'json');
+  writeProject({ '.claude/project-learnings.md': '# Ours\n' }, root);
+  const learnings = () => readFileSync(path.join(root, '.claude/project-learnings.md'), 'utf8');
+  const otherFiles = () => stateOf(top).filter((entry) => !entry.includes('.claude'));
+  const untouched = otherFiles();
+  const fixed = await verify('--format', 'json', '--write', '--root-cause', 'Check, then act.');
   assert.equal(fixed.status, 0, fixed.stderr);
-  const { verdict, against, changed, files, checks, tests } = JSON.parse(fixed.stdout);
+  const { verdict, against, changed, files, checks, tests, recorded } = JSON.parse(fixed.stdout);
   assert.deepEqual(
     [verdict, against.reused, changed, files],
     ['fixed', false, ['lib/shop.ex', ...Object.keys(raceFile)], Object.keys(raceFile)],
   );
   assert.equal(checks[0].before.failures[0].path, 'lib/shop.ex');
   assert.deepEqual(tests, { before: { passed: 2, failed: 0 }, after: { passed: 2, failed: 0 } });
-  assert.deepEqual(stateOf(top), untouched);
+  assert.deepEqual(otherFiles(), untouched);
+  assert.equal(recorded, '.claude/project-learnings.md');
+  const entry = learnings();
+  assert.match(entry, /^# Ours\n\n## Bug investigation: one holder\n.*lib\/shop.ex:\d.*Check, then act\..*\n\+ {2}def take.*2 passed/s);
 
   writeProject(
     { 'lib/shop.ex': lock('{:error, :locked}'), 'test/shop_test.exs': suite('test "is new", do: assert(Shop.state())\n  @tag :skip') },
     root,
   );
-  const refusing = await verify();
+  const refusing = await verify('--write');
+  assert.match(refusing.stderr, /Nothing was written/);
+  assert.equal(learnings(), entry);
   assert.equal(refusing.status, 1, refusing.stderr);
   assert.match(refusing.stdout, /worse: one holder: call a alone returned :ok, and is now refused: \{:error, :locked\}/);
   assert.match(refusing.stdout, /takes: it passed at HEAD, and now fails.*\n.*has a state: .* deleted or skipped/);
@@ -85,4 +94,6 @@ test('says what is missing before it runs anything', async () => {
   await refuses(/no commit yet/);
   release('v1', {}, root);
   await refuses(/cannot find the commit `v0`/, '--against', 'v0');
+  await refuses(/--root-cause.*--write/, '--root-cause', 'No lock.');
+  await refuses(/cannot be written/, '--write', 'missing/notes.md');
 });

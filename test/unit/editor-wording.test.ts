@@ -133,8 +133,9 @@ test('each setting that is advised exists, needs a trusted workspace, and is pas
 });
 
 test('verify gets exactly the flags of the settings that it takes, and the variables that the tests need', () => {
+  // The `--write EXPR` of a drill shares only its name with the `--write FILE` of verify.
   for (const flag of tools.flatMap((tool) => flagsOfCommands[tool] ?? []))
-    assert.equal(verifyArguments([`--${flag}`]).length > 0, flagsOfCommands.verify?.includes(flag), flag);
+    assert.equal(verifyArguments([`--${flag}`]).length > 0, flag !== 'write' && flagsOfCommands.verify?.includes(flag), flag);
   const args = ['--offline', '--history', 'h.json', '--nodes', '5', '--seed=1', '--offline'];
   assert.deepEqual(verifyArguments(args), ['--offline', '--nodes', '5']);
   const race = { MIX_ENV: 'ci', PGPORT: '1' };

@@ -1,6 +1,7 @@
 /** `netsplit verify`: run the race and drill files before and after a change, and say whether it is a fix. */
 import path from 'node:path';
 import type { Verdict, VerifyProgress } from '../../../lab/verify/result';
+import { knowledgeBaseOf } from '../design/knowledge-base';
 import { shownFrom } from '../files/shown-paths';
 import { type LabRun, labCommand } from '../lab/command';
 import type { Narration } from '../lab/progress';
@@ -11,6 +12,7 @@ import { oneLine } from '../terminal/text';
 import { occurrencesOf, silencedFailures } from '../verify/findings';
 import { jsonVerify } from '../verify/json';
 import { readVerifyOptions, verifyFlags } from '../verify/options';
+import { record, withoutKnowledgeBase } from '../verify/record';
 import { formatVerdict, nextStep, reasonLines } from '../verify/text';
 
 const help = `Check a fix: run your race and drill files on the code of a commit and on the working tree, and compare the results.
@@ -31,6 +33,7 @@ Exit status: 0 fixed; 1 not fixed, or worse; 2 not reproduced, could not run, or
 Examples:
   netsplit verify
   netsplit verify test/netsplit/shop.race.exs --offline
+  netsplit verify --write --root-cause 'The election had no quorum check.'
   netsplit verify --against origin/main --format json
 `;
 
@@ -50,8 +53,11 @@ async function run(parsed: Parsed, host: Host, labRun: LabRun): Promise<ExitStat
   const { lab, project } = labRun;
   const asked = { ...readVerifyOptions(parsed, labRun, host.cwd), bundle: path.join(host.bundles, 'lab.js') };
   const root = project.requireRoot();
-  const ran = await runInLab(parsed, host, root, narration, (options) => lab.verify({ ...asked, ...options }));
+  const knowledgeBase = knowledgeBaseOf(parsed, host);
+  const results = await runInLab(parsed, host, root, narration, (options) => lab.verify({ ...asked, ...options }));
+  const ran = withoutKnowledgeBase(results, knowledgeBase);
   const verdict = lab.verdictOf(ran, await silencedFailures(ran, parsed, labRun, host.cwd));
+  const recording = knowledgeBase && record(ran, verdict, knowledgeBase, parsed);
   const status = statuses[verdict.verdict];
   const isVerbose = parsed.has('verbose');
   const next = oneLine(nextStep(ran, verdict, { parsed, host, root }, shownFrom(host.cwd, root)));
@@ -66,7 +72,8 @@ async function run(parsed: Parsed, host: Host, labRun: LabRun): Promise<ExitStat
     ran: () => verdict.conclusion,
     coverage: (shown) => reasonLines(verdict, isVerbose, shown),
     pretty: (_report, shown, colours) => `${formatVerdict(ran, verdict, isVerbose, shown, colours)}${next}\n`,
-    json: (report, shown) => jsonVerify(report, ran, verdict, shown),
+    json: (report, shown) => ({ ...jsonVerify(report, ran, verdict, shown), ...recording }),
   });
+  if (recording?.notRecorded) host.note(recording.notRecorded);
   return status === 1 && parsed.value('fail-on') === 'never' ? 0 : status;
 }

@@ -5,7 +5,7 @@ import type { SourceText } from '../../../core/workspace/files';
 import { knowledgeBases, type Section, type Upsert, upsert } from '../../../design/shared/learnings';
 import { bytesOf, disk, reasonOf } from '../../../host/disk';
 import { Failure } from '../failure';
-import { writeFile } from '../files/atomic-write';
+import { checkWritable, writeFile } from '../files/atomic-write';
 import { relativePath } from '../files/shown-paths';
 import type { Flag, Parsed } from '../options/arguments';
 import type { Host } from '../terminal/host';
@@ -19,6 +19,10 @@ export const writeFlag: Flag = {
 
 /** Where `--write` writes. */
 export interface KnowledgeBase {
+  /** Absolute. */
+  readonly file: string;
+  /** Relative to the working directory. */
+  readonly shown: string;
   /** Empty while the file does not exist. */
   read(): string;
   write(section: Section): void;
@@ -32,7 +36,17 @@ export function knowledgeBaseOf(parsed: Parsed, host: Host): KnowledgeBase | und
   if (!/\.(md|markdown)$/i.test(file)) throw new Failure(`\`--write ${shown}\`: expected the name of a Markdown file, ending in .md.`);
   if (!existsSync(path.dirname(file))) throw new Failure(`\`${shown}\` cannot be written: its directory does not exist.`);
   if (existsSync(file)) textOf(file, shown);
-  return { read: () => (existsSync(file) ? textOf(file, shown).text : ''), write: (section) => saveSection(file, section, host) };
+  try {
+    checkWritable(file, host.cwd);
+  } catch (error) {
+    throw new Failure(`\`${shown}\` cannot be written: ${reasonOf(error)}.`);
+  }
+  return {
+    file,
+    shown,
+    read: () => (existsSync(file) ? textOf(file, shown).text : ''),
+    write: (section) => saveSection(file, section, host),
+  };
 }
 
 /** Puts a section into a Markdown file, in one step, and says on stderr what was done. Throws a Failure when that cannot be done. */

@@ -41,7 +41,7 @@ export function formatDrill(report: Report, results: readonly DrillResult[], sho
 
 export const describeRuns = ({ failed, of }: DrillFailure['runs']): string => `${failed} of ${counted(of, 'run')}`;
 
-function story({ failure, occurrences }: DrillFinding, hasSeveral: boolean, shown: Shown, colours: Colours): readonly string[] {
+export function timelineLines(failure: DrillFailure, shown: Shown, colours: Colours): readonly string[] {
   const rows = failure.steps.map(({ at, node = '', text, place }) => ({
     time: seconds(at),
     node: oneLine(node),
@@ -50,10 +50,14 @@ function story({ failure, occurrences }: DrillFinding, hasSeveral: boolean, show
   }));
   const kept = withoutMiddle(rows, mostSteps, (text) => ({ time: '', node: '', text, where: '' }));
   const widest = (part: 'time' | 'node') => Math.max(0, ...kept.map((row) => row[part].length));
-  const steps = kept.map(
+  return kept.map(
     ({ time, node, text, where }) =>
       `  ${colours.dim(time.padStart(widest('time')))}  ${colours.bold(node.padEnd(widest('node')))}${widest('node') > 0 ? '  ' : ''}${text}${where}`,
   );
+}
+
+function story({ failure, occurrences }: DrillFinding, hasSeveral: boolean, shown: Shown, colours: Colours): readonly string[] {
+  const steps = timelineLines(failure, shown, colours);
   const seen = occurrences.map(
     ({ failure: { scenario, runs }, source }) => `${scenario}${hasSeveral ? ` of "${source.drill.name}"` : ''} (${describeRuns(runs)})`,
   );

@@ -22,7 +22,7 @@ export const typed = (words: readonly string[], env: Host['env']): string =>
   `\`${env.NETSPLIT_UNDER_MIX ? 'mix ' : ''}netsplit ${words.map(quoted).join(' ')}\``;
 
 /** Those of the `flags` that were given, as arguments. */
-function wordsOf(parsed: Parsed, flags: Flags): readonly string[] {
+export function wordsOf(parsed: Parsed, flags: Flags): readonly string[] {
   const given = Object.entries(flags).filter(([name]) => parsed.has(name));
   return given.flatMap(([name, { value }]) => (value ? parsed.values(name).flatMap((each) => [`--${name}`, each]) : `--${name}`));
 }

@@ -1,16 +1,17 @@
 /** The flags and files of `netsplit verify`. */
 import type { VerifyOptions } from '../../../lab/verify/verify';
+import { writeFlag } from '../design/knowledge-base';
 import { ownFlags as drillFlags, readOverrides } from '../drill/options';
 import { Failure } from '../failure';
 import type { LabRun } from '../lab/command';
 import { bootFlags, budgetFlags, namedFiles, readRunOptions, sharedLabFlags } from '../lab/flags';
-import type { Flags, Parsed } from '../options/arguments';
+import { type Flags, type Parsed, requireWith } from '../options/arguments';
 import { ownFlags as raceFlags, readRaceOptions } from '../race/options';
 
 const only = (flags: Flags, names: readonly string[]): Flags =>
   Object.fromEntries(Object.entries(flags).filter(([name]) => names.includes(name)));
 
-const runFlags: Flags = {
+export const runFlags: Flags = {
   ...only(raceFlags, ['no-crashes', 'ignore', 'accept', 'pause-in', 'switches', 'call-timeout', 'max-steps', 'max-schedules', 'max-rows']),
   ...only(drillFlags, ['scenario', 'split', 'console-name', 'settle', 'serial']),
   nodes: { value: 'N', help: 'nodes in each drill; without drill files, in each race' },
@@ -25,6 +26,8 @@ export const verifyFlags: Flags = {
   against: { value: 'REF', help: 'the commit that has the bug (default: HEAD)' },
   'no-tests': { help: 'do not run mix test' },
   'no-cache': { help: 'run REF again, although its results are known' },
+  write: { ...writeFlag, help: `record a verified fix: ${writeFlag.help}` },
+  'root-cause': { value: 'TEXT', help: 'with --write: why the bug happened, in your words' },
   ...runFlags,
   ...budgetFlags('races and drills'),
   verbose: { help: 'list every scenario and every reason' },
@@ -35,6 +38,7 @@ export const verifyFlags: Flags = {
 type Asked = Omit<VerifyOptions, 'cwd' | 'env' | 'cache' | 'bundle' | 'onEvent'>;
 
 export function readVerifyOptions(parsed: Parsed, labRun: LabRun, cwd: string): Asked {
+  requireWith(parsed, 'root-cause', ['write']);
   const ref = parsed.value('against') ?? 'HEAD';
   if (ref.trim() === '') throw new Failure('`--against` needs a git ref, such as `--against origin/main`.');
   const { races, drills } = filesOf(parsed, labRun, cwd);

@@ -69,8 +69,9 @@ export function reasonLines({ reasons }: Verdict, isVerbose: boolean, shown: Sho
 export function nextStep(run: VerifyRun, { verdict, reasons }: Verdict, ending: Omit<Ending, 'kind' | 'saved'>, shown: Shown): string {
   if (run.stopped) return run.stopped === 'time-budget' ? 'Raise `--time-budget` to run the rest.' : 'Run it again for the rest.';
   if (verdict === 'fixed') {
+    const offer = ending.parsed.has('write') ? '' : ' `--write` records the investigation.';
     const guards = run.before.checks.flatMap(({ status, place }) => (status === 'failed' && place ? shown(place.path) : []));
-    return `${ending.parsed.has('no-tests') ? 'The tests did not run. ' : ''}Keep ${firstOf([...new Set(guards)], 3)} with the fix.`;
+    return `${ending.parsed.has('no-tests') ? 'The tests did not run. ' : ''}Keep ${firstOf([...new Set(guards)], 3)} with the fix.${offer}`;
   }
   if (reasons[0]?.kind === 'unknown') return 'Remove what made it inconclusive, and run it again.';
   if (verdict === 'not-reproduced') return 'If the fix is committed, name a commit that has the bug with `--against`.';

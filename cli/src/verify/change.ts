@@ -1,0 +1,41 @@
+/** The diff of a fix, for a document that the team shares. */
+import path from 'node:path';
+import { structuredPatch } from 'diff';
+import { maskElixir } from '../../../core/text/mask';
+import type { Source } from '../../../core/workspace/files';
+import { slashed } from '../../../host/disk';
+import type { VerifyRun } from '../../../lab/verify/result';
+import { createDisk } from '../files/disk-snapshot';
+import { pastDisk, readCommit } from '../git/files-at-commit';
+import { printable } from '../terminal/text';
+
+const mostLines = 120;
+
+/** Only the project's modules are quoted: configuration and scripts can hold secrets in any form. */
+export function changeLines({ root, repository, commit, changed }: VerifyRun): readonly string[] {
+  const modules = changed.filter((file) => /\.(?:ex|erl)$/.test(file) && !file.startsWith('..'));
+  const now = createDisk();
+  const past = pastDisk(readCommit({ root: repository, base: commit }, root, modules, '`--write`'), now);
+  const lines = modules.flatMap((file) => {
+    const [before = '', after = ''] = [past, now].map((disk) => maskedText(disk.read(slashed(path.join(root, file)))));
+    const patch = structuredPatch(file, file, before, after, undefined, undefined, { context: 2, maxEditLength: 2000 });
+    return patch?.hunks.flatMap((hunk) => [`@@ ${file}:${hunk.newStart}`, ...hunk.lines]) ?? [`@@ ${file}: too large to quote`];
+  });
+  const rest = lines.length > mostLines ? [`@@ ${lines.length - mostLines} more lines`] : [];
+  return [...lines.slice(0, mostLines), ...rest].map((line) => printable(line.trimEnd()));
+}
+
+/** Matches the literals that a mask of single lines misses: `@secret "x"`, a heredoc, and a string below its key. */
+const secretLiteral =
+  /((?:cookie|password|secret|token|salt|(?:api|access|private|signing)_key)\w{0,40}(?::| =)?\s{1,80})(?:~[a-z])?(?:"""[\s\S]{0,8192}?"""|"(?:[^"\\\n]|\\.){0,4096}")/gi;
+
+function maskedText(source: Source): string {
+  if (source.kind !== 'text') return '';
+  const text = source.text.replace(secretLiteral, (all, key: string) => `${key}***${all.slice(key.length).replace(/[^\n]/g, '')}`);
+  return `${text
+    .replace(/(@\w{0,40}cookie) :\S+/g, '$1 ***')
+    .trimEnd()
+    .split(/\r?\n/)
+    .map(maskElixir)
+    .join('\n')}\n`;
+}

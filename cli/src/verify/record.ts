@@ -1,0 +1,71 @@
+/** `netsplit verify --write`: keeps one entry for each fixed bug in the knowledge base. */
+import path from 'node:path';
+import { checksum } from '../../../core/text/checksum';
+import { editable, knowledgeBases, sectionsOf } from '../../../design/shared/learnings';
+import type { Check, Verdict, VerifyRun } from '../../../lab/verify/result';
+import type { KnowledgeBase } from '../design/knowledge-base';
+import { Failure } from '../failure';
+import { gitRecords } from '../git/run-git';
+import { wordsOf } from '../lab/next-command';
+import type { Parsed } from '../options/arguments';
+import { quoted } from '../terminal/text';
+import { curedChecks, investigationBody, sharedProse } from './investigation';
+import { runFlags } from './options';
+
+const placeholder = '_To be completed: the runs show what failed, not why._';
+
+export interface Recording {
+  /** The file that has the entry, relative to the working directory. */
+  readonly recorded?: string;
+  /** Why nothing was written, as a sentence. */
+  readonly notRecorded?: string;
+}
+
+/** The record of a fix is no part of that fix. */
+export function withoutKnowledgeBase(run: VerifyRun, base: KnowledgeBase | undefined): VerifyRun {
+  const isRecord = (file: string) => knowledgeBases.includes(path.basename(file)) || path.resolve(run.root, file) === base?.file;
+  return { ...run, changed: run.changed.filter((file) => !isRecord(file)) };
+}
+
+/** A failure to write is returned, so that the verdict of a long run is still reported. */
+export function record(run: VerifyRun, verdict: Verdict, base: KnowledgeBase, parsed: Parsed): Recording {
+  if (verdict.verdict !== 'fixed') return { notRecorded: `Nothing was written to ${base.shown}: only a verified fix is recorded.` };
+  try {
+    writeEntry(run, verdict, base, parsed);
+    return { recorded: base.shown };
+  } catch (error) {
+    if (error instanceof Failure) return { notRecorded: `Not recorded: ${error.message}` };
+    throw error;
+  }
+}
+
+function writeEntry(run: VerifyRun, verdict: Verdict, base: KnowledgeBase, parsed: Parsed): void {
+  const guards = new Map(curedChecks(run).map((check) => [`${check.place?.path} ${titleOf(check)}`, titleOf(check)]));
+  const prefix = `investigation/fix/${checksum([...guards.keys()].sort().join('\n'))}/`;
+  const earlier = sectionsOf(base.read()).find(({ id }) => id.startsWith(prefix) && hasSameCode(id.slice(prefix.length), run));
+  if (earlier && !earlier.intact)
+    throw new Failure(
+      `the entry for this bug in ${base.shown} was edited outside its root cause, and is left unchanged. To update it, move your text into the root cause or below the end marker, or delete the entry.`,
+    );
+  const paragraphs = parsed
+    .value('root-cause')
+    ?.trim()
+    .split(/\n\s*\n/);
+  const given = paragraphs?.map((text) => sharedProse(text, run).trim().replace(/^[-+]/, '\\$&')).join('\n\n');
+  const flags = wordsOf(parsed, runFlags).map(quoted).join(' ');
+  base.write({
+    id: earlier?.id ?? prefix + run.commit.slice(0, 12),
+    heading: `## Bug investigation: ${sharedProse([...new Set(guards.values())].slice(0, 3).join('; '), run)}`,
+    body: investigationBody(run, verdict, editable(given, placeholder, earlier?.content), flags),
+  });
+}
+
+/** Drops the scenario from a drill's name, since timing decides which of its scenarios fail. */
+const titleOf = ({ kind, name }: Check): string => (kind === 'drill' ? name.replace(/ \([^()]*\)$/, '') : name);
+
+/** One race or drill can catch another bug later. It is the same bug if the fixed files were the same at both commits. */
+function hasSameCode(earlier: string, { root, commit, changed }: VerifyRun): boolean {
+  if (!/^[0-9a-f]{12}$/.test(earlier)) return false;
+  const differing = gitRecords(root, '`--write`', ['diff-tree', '-r', '-z', '--name-only', '--relative', earlier, commit]);
+  return differing?.every((file) => !changed.includes(path.normalize(file))) ?? false;
+}

@@ -1,0 +1,117 @@
+/** The entry that `netsplit verify --write` keeps, from plain results and a real repository. */
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import path from 'node:path';
+import test from 'node:test';
+import { knowledgeBaseOf } from '../../cli/src/design/knowledge-base';
+import { git } from '../../cli/src/git/run-git';
+import { parseArguments } from '../../cli/src/options/arguments';
+import type { Host } from '../../cli/src/terminal/host';
+import { verifyFlags } from '../../cli/src/verify/options';
+import { record, withoutKnowledgeBase } from '../../cli/src/verify/record';
+import type { Check, Failure, VerifyRun } from '../../lab/verify/result';
+import { verdictOf } from '../../lab/verify/verdict';
+import { writeProject } from '../support/lab';
+import { release } from '../support/lab-versions';
+
+const file = 'project-learnings.md';
+const place = { path: 'test/netsplit/leader.drill.exs', line: 3 };
+
+function fixedProject(files: Readonly<Record<string, string>> = {}) {
+  const root = release('v1', { 'lib/leader.ex': 'lead()\n' });
+  const changes = { 'lib/leader.ex': 'if quorum?(), do: lead()\n', [file]: '\uFEFF# Ours\r\n', ...files };
+  writeProject(changes, root);
+  const read = () => readFileSync(path.join(root, file), 'utf8');
+  const edit = (from: string | RegExp, to: string) => writeProject({ [file]: read().replace(from, to) }, root);
+  const write = (args: readonly string[] = [], name = 'one leader (cut)', message = 'Two leaders.') => {
+    const failure: Failure = {
+      rule: 'drill-invariant-broken',
+      severity: 'error',
+      message,
+      place,
+      scenario: 'cut',
+      cluster: 0,
+      at: 0,
+      nodes: [],
+      steps: [{ at: 0, text: message }],
+      details: [],
+      runs: { failed: 2, of: 3 },
+    };
+    const check: Check = {
+      id: name,
+      kind: 'drill',
+      name,
+      place,
+      status: 'passed',
+      failures: [],
+      runs: 3,
+      acceptUnavailable: 'Safety first.',
+    };
+    const run: VerifyRun = {
+      root,
+      repository: root,
+      ref: 'HEAD',
+      commit: String(git(root, '', ['rev-parse', 'HEAD'])).trim(),
+      changed: Object.keys(changes),
+      isReused: false,
+      problems: [],
+      before: { checks: [{ ...check, status: 'failed', failures: [failure], services: [{ what: 'leads', isProvided: true }] }] },
+      after: { checks: [{ ...check, services: [{ what: 'leads', isProvided: false }] }] },
+    };
+    const parsed = parseArguments(['--write', ...args], verifyFlags);
+    const base = knowledgeBaseOf(parsed, { cwd: root, note: (_message) => {} } as Host);
+    assert.ok(base);
+    return record(withoutKnowledgeBase(run, base), verdictOf(run), base, parsed);
+  };
+  return { root, read, edit, write, entries: () => read().match(/^## /gm)?.length };
+}
+
+test('an entry has the failure, diff, accepted loss, limits and guard, and keeps CRLF and the BOM', () => {
+  const { read, write } = fixedProject();
+  assert.deepEqual(write(['--offline']), { recorded: file });
+  assert.match(read(), /^\uFEFF# Ours\r\n.*2 of 3 runs: Two leaders.*To be completed.*-lead\(\)\r\n\+if quorum/s);
+  assert.match(read(), /`mix test` did not run.*Safety first.*--offline.*Guarded .*leader\.drill\.exs/s);
+  assert.doesNotMatch(read(), /[^\r]\n|HEAD|project-learnings/);
+});
+
+test('a rerun replaces a given root cause, and never what a person typed', () => {
+  const { read, write, edit, entries } = fixedProject();
+  write(['--root-cause', 'A guess.']);
+  write(['--root-cause', 'No quorum.']);
+  write();
+  assert.doesNotMatch(read(), /A guess|To be completed/);
+  edit('No quorum.', 'Typed **here**.');
+  write([], 'one leader (kill)', 'Three leaders.');
+  write(['--root-cause', 'Added.']);
+  write(['--root-cause', 'Added.'], 'one leader (cut)', 'Four leaders.');
+  assert.match(read(), /Four leaders.*Typed \*\*here\*\*\.\s+Added\.\s+<!--/s);
+  edit('### Fix', '### Fix\r\nDeployed on Monday.');
+  const edited = read();
+  assert.match(write().notRecorded ?? '', /left unchanged/);
+  assert.deepEqual([read(), entries()], [edited, 1]);
+});
+
+test('another drill or other faulty code is another bug, and an unrelated commit is not', () => {
+  const { root, write, entries } = fixedProject();
+  write();
+  release('v2', { 'lib/leader.ex': 'lead()\n', 'README.md': 'Hello' }, root);
+  write();
+  assert.equal(entries(), 1);
+  write([], 'one scheduler (cut)');
+  release('v3', { 'lib/leader.ex': 'if half?(), do: lead()\n' }, root);
+  write();
+  assert.equal(entries(), 3);
+});
+
+test('secrets and machine paths are hidden, and text stays text', () => {
+  const { root, read, write, entries } = fixedProject({
+    'lib/keys.ex': '@api_key "hunter2"\n@cookie :hunter2\nlogin(password:\n  "hunter2")\nwrite(token: token)\n',
+    'config/prod.exs': 'hunter2',
+  });
+  write(['--root-cause', '## <b>`get`</b>\n\n<!-- /netsplit:editable -->\npassword=hunter2'], '[a](b)', `${root}/lib/a.ex cookie: hunter2`);
+  const text = read();
+  assert.ok(!text.includes('hunter2') && !text.includes(root), text);
+  for (const part of ['\\#\\# \\<b\\>`get`', '\\[a\\](b)', './lib/a.ex', 'token: token', 'config/prod.exs'])
+    assert.ok(text.includes(part), part);
+  assert.deepEqual([write([], '[a](b)'), entries()], [{ recorded: file }, 1]);
+});
