@@ -1,8 +1,8 @@
 defmodule Netsplit.Actions do
   @moduledoc """
-  Follows the actions of Ash. Code interfaces, forms and extensions all end in two kinds of
-  function: one builds a changeset or an input for an action, and one of `Ash` runs it. These are
-  wrapped, for `Netsplit.Record.Actions` in the tests and for `Netsplit.Actions.Places` on a node.
+  Intercepts Ash actions. Code interfaces, forms and extensions all call two kinds of function:
+  builders of a changeset or action input, and the `Ash` functions that run it. This module wraps
+  both, for `Netsplit.Record.Actions` in the tests and `Netsplit.Actions.Places` on a node.
   """
 
   @compile {:no_warn_undefined, [Ash.Domain.Info, Ash.Resource.Info]}
@@ -12,7 +12,10 @@ defmodule Netsplit.Actions do
   @typedoc "A resource and the name of one of its actions."
   @type t :: {module, atom}
   @type call :: {module, atom, list}
-  @typedoc "A function that `:edits` takes or returns a changeset, an input or a query."
+  @typedoc """
+  The purpose of a wrapped Ash function. `:edits` means that it takes or returns a changeset, an
+  input or a query.
+  """
   @type role :: :runs | :builds | :edits | :seeds
 
   @runners ~w(create update destroy run_action bulk_create bulk_update bulk_destroy update_many)a
@@ -20,7 +23,7 @@ defmodule Netsplit.Actions do
   @queries ~w(new for_read do_filter filter_input sort limit lock set_tenant set_context)a
   @seeders ~w(seed! seed_many! upsert! update! generate generate_many)a
 
-  @doc "Makes the functions of those `modules` that exist call `handler.around/3`."
+  @doc "Wraps the Ash functions in `modules` to call `handler.around/3`. Skips missing modules."
   @spec install(module, [module]) :: :ok
   def install(handler, modules) do
     :persistent_term.put(__MODULE__, handler)
@@ -34,7 +37,7 @@ defmodule Netsplit.Actions do
     :ok
   end
 
-  @doc "What the wrapped functions call."
+  @doc "Forwards a call of a wrapped function to the installed handler."
   @spec call(atom, list, function) :: term
   def call(name, args, body) do
     {:module, module} = Function.info(body, :module)
@@ -51,7 +54,7 @@ defmodule Netsplit.Actions do
   def role(module, name) when module in [Ash.Seed, Ash.Generator] and name in @seeders, do: :seeds
   def role(_module, _name), do: nil
 
-  @doc "The action that a call builds or runs, if its arguments are valid and tell."
+  @doc "Returns the action that a call builds or runs, or nil if the arguments identify none."
   @spec of(call) :: t | nil
   def of({_module, name, [subject | rest]}) do
     options = rest |> Enum.filter(&Keyword.keyword?/1) |> Enum.concat()
@@ -91,7 +94,10 @@ defmodule Netsplit.Actions do
   defp entity(resource, name) when is_atom(name), do: Ash.Resource.Info.action(resource, name)
   defp entity(_resource, action), do: action
 
-  @doc "The action that a function of a domain or a resource is the code interface or the name of."
+  @doc """
+  Resolves `function` to an action: by action name, or as a code interface of a domain or
+  resource.
+  """
   @spec behind(module, atom) :: t | nil
   def behind(module, function) do
     name = function |> Atom.to_string() |> String.trim_trailing("!") |> String.to_atom()
@@ -118,7 +124,7 @@ defmodule Netsplit.Actions do
     end
   end
 
-  @doc "As Ash names it in its errors: `Shop.Item.sell`."
+  @doc "Formats an action as Ash does in its errors: `Shop.Item.sell`."
   @spec name(t) :: String.t()
   def name({resource, action}), do: "#{inspect(resource)}.#{action}"
 

@@ -1,5 +1,5 @@
 defmodule Netsplit.Cache do
-  @moduledoc "Keeps what is slow to compute between runs, and shares it between nodes."
+  @moduledoc "A disk cache for slow computations, shared between runs and between nodes."
 
   @doc "Returns what is stored under `name` if it was computed for `key`, or else computes it."
   @spec fetch(String.t(), term, function) :: term
@@ -18,7 +18,7 @@ defmodule Netsplit.Cache do
     ArgumentError -> :damaged
   end
 
-  @doc "Replaces a file in one step, because several nodes may store it at once."
+  @doc "Replaces a file atomically, because several nodes may write it at once."
   @spec write(Path.t(), binary) :: :ok
   def write(file, content) do
     partial = "#{file}.#{System.pid()}"
@@ -27,7 +27,7 @@ defmodule Netsplit.Cache do
     File.rename!(partial, file)
   end
 
-  @doc "A key that changes when one of the files does. It does not read them."
+  @doc "Returns a cache key from the files' names, sizes and timestamps, without reading them."
   @spec stamp([Path.t()]) :: binary
   def stamp(files) do
     stamps =

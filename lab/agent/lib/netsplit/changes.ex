@@ -1,12 +1,13 @@
 defmodule Netsplit.Changes do
   @moduledoc """
-  Tells which tables a statement changed, as the server reports it.
+  Detects which tables an SQL statement changed.
 
-  A trigger on each table of the scratch database sends a notice, which arrives with the statement's
-  result. So it takes no query of its own, and sees writes in CTEs, functions, procedures, triggers
-  and cascades, in a transaction or not. For a table without the trigger there is the command tag.
+  PostgreSQL: a trigger on each table of the scratch database sends a notice, which arrives with
+  the statement's result. This needs no extra query, and catches writes in CTEs, functions,
+  procedures, triggers and cascades, inside or outside a transaction. For tables without the
+  trigger, the command tag is the fallback.
 
-  SQLite counts the rows that a connection changes. The table is the one that the statement names.
+  SQLite: the connection counts changed rows, and the table name is parsed from the statement.
   """
 
   alias Netsplit.Database.SQLite
@@ -23,8 +24,9 @@ defmodule Netsplit.Changes do
     {"delete", "from"}
   ]
 
-  # INFO is sent whatever `client_min_messages` is. The setting keeps it to one notice for each
-  # statement and table. The functions get no schema of their own, which would look like a tenant.
+  # The notice has level INFO, which is sent regardless of `client_min_messages`. The
+  # `netsplit.t<oid>` setting limits it to one per statement and table. The functions go into the
+  # current schema, because a new schema would look like a tenant.
   @watch """
   DO $watch$ DECLARE home text := quote_ident(coalesce(current_schema(), 'public')); BEGIN
     IF EXISTS (SELECT FROM pg_proc WHERE proname = 'netsplit_changed') THEN RETURN; END IF;
@@ -98,7 +100,9 @@ defmodule Netsplit.Changes do
   @spec routines() :: [String.t()]
   def routines, do: :persistent_term.get(__MODULE__, [])
 
-  @doc "A guess for SQL that has not run, or a part of it."
+  @doc """
+  Guesses from its words whether an SQL statement or fragment can write, without running it.
+  """
   @spec may_write?(String.t()) :: boolean
   def may_write?(sql) do
     words = sql |> String.downcase() |> String.split(~r/[^a-z0-9_$\x80-\xff]+/)
@@ -110,14 +114,15 @@ defmodule Netsplit.Changes do
   end
 
   @doc """
-  Takes the notices out of what `DBConnection.Holder.handle/4` returned for `sql`. The tables are
-  `nil` if no row changed, and `[]` if only the command tag says that some did.
+  Removes the trigger's notices from the reply of `DBConnection.Holder.handle/4` for `sql`, and
+  returns `{changed_tables, reply}`. The tables are `nil` if no row changed, and `[]` if only the
+  command tag shows a change.
   """
   @spec take(reply, String.t()) :: {[String.t()] | nil, reply} when reply: term
   def take(%{messages: messages, command: command, num_rows: count} = result, sql)
       when is_list(messages) do
     {notices, others} = Enum.split_with(messages, &(&1[:code] == @code))
-    # Postgrex hands the notices of a statement that failed to the next one.
+    # Compare the SQL, because Postgrex attaches a failed statement's notices to the next result.
     tables = for %{message: name, detail: text} <- notices, same?(text, sql), uniq: true, do: name
     changed? = tables != [] or (command in @commands and is_integer(count) and count > 0)
     {if(changed?, do: Enum.sort(tables)), %{result | messages: others}}
@@ -137,7 +142,10 @@ defmodule Netsplit.Changes do
 
   defp same?(sent, sql), do: String.starts_with?(sql, sent) or String.starts_with?(sent, sql)
 
-  @doc "The SQL that a callback of DBConnection runs, if it can change rows. Deferred triggers run at `COMMIT`."
+  @doc """
+  Returns the SQL that a DBConnection callback runs, or nil if the callback cannot change rows. A
+  commit can, through deferred triggers.
+  """
   @spec sql(atom, list) :: String.t() | nil
   def sql(:handle_commit, _parameters), do: "COMMIT"
 

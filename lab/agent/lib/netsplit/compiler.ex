@@ -1,7 +1,8 @@
 defmodule Netsplit.Compiler do
   @moduledoc "Loads the compiler in one step, which is quicker than one module at a time."
 
-  # Once another module has been compiled, this VM has loaded the passes that its versions use.
+  # Forces another module to be compiled first, so that `:code.all_loaded/0` below includes the
+  # compiler passes of this Elixir and OTP version.
   require Netsplit.JSON
 
   @modules for {module, path} when is_list(path) <- :code.all_loaded(),

@@ -68,8 +68,8 @@ defmodule Netsplit.Edit do
   end
 
   @doc """
-  Loads each of `modules` from `directory`, or from the build if it is not there. With `pauses`,
-  `MODULE.paused` is loaded over `MODULE.beam`.
+  Loads each of `modules` from `directory`, falling back to the build. With `pauses`, it then
+  loads `MODULE.paused`, the version instrumented with pause points.
   """
   @spec load(%{directory: Path.t(), modules: [String.t()], pauses: boolean}) :: nil
   def load(%{directory: directory, modules: names, pauses: pauses?}) do

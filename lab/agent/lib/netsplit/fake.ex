@@ -1,7 +1,7 @@
 defmodule Netsplit.Fake do
   @moduledoc """
-  Answers for a hand-written fake on the nodes, as `Netsplit.Race.Stubs` does for a mock: from the
-  recording of the tests, or from a `stub/4` in the setup of a race.
+  Supplies the results of a hand-written fake on the nodes, as `Netsplit.Race.Stubs` does for a
+  mock. They come from the recorded tests, or from a `stub/4` in the race's setup.
   """
 
   alias Netsplit.{Outside, Patch, Rewrite}
@@ -9,16 +9,16 @@ defmodule Netsplit.Fake do
   alias Netsplit.Race.{Effects, Pause, Stubs}
 
   @typedoc """
-  A recorded function. `usual` is a success that it answered in some test. One that is not
-  `replayed?` only computes its answer, and runs.
+  A recorded function of a fake. `usual` is a successful result from some test. If `replayed?` is
+  false, the function only computes its result, and runs normally.
   """
   @type t :: %{options: keyword, usual: {term} | nil, pure?: boolean, replayed?: boolean}
 
   @inside :netsplit_in_fake
 
   @doc """
-  Makes `answer` answer for this function on all nodes, until the schedule ends. Its calls count as
-  those of a provider. A module that only a test file defines is created.
+  Replaces the function with `answer` on all nodes until the schedule ends. Its calls count as
+  calls to an external provider. Creates the module if only a test file defines it.
   """
   @spec stub(module, atom, function, keyword) :: module
   def stub(module, name, answer, options \\ []) do
@@ -170,7 +170,8 @@ defmodule Netsplit.Fake do
     end
   end
 
-  # No test got this far. A new process of the fake knows nothing, so only its success is an answer.
+  # Runs the fake itself, when no result was recorded. If its process is not running, retries with
+  # a fresh one. That process has no state, so only a successful result is trusted.
   defp live(%{key: {module, _, _}, meaning: meaning}, run) do
     {:returned, run.()}
   catch

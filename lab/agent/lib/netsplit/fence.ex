@@ -1,19 +1,20 @@
 defmodule Netsplit.Fence do
   @moduledoc """
-  Decides what this node may reach outside itself. `lab/nodes/fence.ts` describes the requests.
+  Decides what this node may access outside itself. `lab/nodes/fence.ts` describes the requests.
 
-  Until `close/1` the boot is plain: it may reach this machine, and that is counted. Afterwards only
-  another boot may, and only as often. `Netsplit.Fence.Gates` leads every process here.
+  The first boot, until `close/1`, may access this machine, and its accesses are counted as
+  `needs`. Afterwards only a boot may repeat them, up to those counts. `Netsplit.Fence.Gates`
+  routes every process's accesses here.
   """
 
   alias Netsplit.Control
   alias Netsplit.Fence.{Disk, Gates, Network}
 
-  @typedoc "What a process tries, as in `connect to 127.0.0.1:6379` or `run /bin/sh`."
+  @typedoc "An attempted access, such as `connect to 127.0.0.1:6379` or `run /bin/sh`."
   @type target :: String.t()
   @type needs :: %{target => pos_integer}
 
-  # Clients connect after their `init/1` has returned.
+  # A boot lasts this long past the application's start, since clients connect after `init/1`.
   @boot_tail 1_000
   @handshake 300
 
@@ -44,7 +45,7 @@ defmodule Netsplit.Fence do
     Process.sleep(:infinity)
   end
 
-  @doc "Ends the plain boot."
+  @doc "Ends the first boot, and limits later boots to the accesses in `needs`."
   @spec close(%{needs: needs}) :: nil
   def close(%{needs: needs}) do
     put(:needs, needs)
@@ -52,11 +53,11 @@ defmodule Netsplit.Fence do
     nil
   end
 
-  @doc "Runs the start of the application. It does nothing else on a node without a fence."
+  @doc "Runs `start` with the access that a boot is allowed. Without a fence, just runs it."
   @spec boot((() -> result)) :: result when result: term
   def boot(start) do
     if installed?() do
-      # Its download would meet the fence some seconds after each boot.
+      # Otherwise tzdata's download would be blocked and reported a few seconds after each boot.
       Application.put_env(:tzdata, :autoupdate, :disabled, persistent: true)
       begin_boot()
 
@@ -75,7 +76,9 @@ defmodule Netsplit.Fence do
     put(:boot_ends, :infinity)
   end
 
-  @doc "Whether no call can be running: the boot is plain, or the application is starting."
+  @doc """
+  Whether the fence is not closed yet or the application is starting, so no call can be running.
+  """
   @spec starting?() :: boolean
   def starting?, do: get(:needs) == nil or get(:boot_ends) == :infinity
 
@@ -95,11 +98,11 @@ defmodule Netsplit.Fence do
     :ok
   end
 
-  @doc "Lets the calling process, which is the lab's, reach anything."
+  @doc "Exempts the calling process from the fence. For the lab's own processes."
   @spec exempt_process() :: term
   def exempt_process, do: Process.put(__MODULE__, :exempt)
 
-  @doc "`:boot` if only a boot may reach the target. A refusal is reported."
+  @doc "Decides on an access, and reports refusals. `:boot` means allowed only as part of a boot."
   @spec admit(target, boolean) :: :permitted | :boot | :refused
   def admit(target, local?) do
     needs = get(:needs)
@@ -120,7 +123,7 @@ defmodule Netsplit.Fence do
     end
   end
 
-  @doc "Whether the target is the lab's own, or that of a function which `--explore-with` names."
+  @doc "Whether the target is permitted, or a function named by `--explore-with` is being tried."
   @spec passes?(target) :: boolean
   def passes?(target) do
     passing? = get(:trial) == :passing and not booting?()
@@ -144,8 +147,9 @@ defmodule Netsplit.Fence do
   def opened(socket, target), do: put({:socket, socket}, target)
 
   @doc """
-  Where all calls are made up, a boot's connection carries data only if it did in the plain boot.
-  During a rehearsed call it does only if the idle application uses it too.
+  Whether data may be sent on a socket or port. If the whole workload is generated, one opened
+  during a boot may send only if it did in the first boot. While a call is being tried, it may
+  send only if the idle application does too.
   """
   @spec may_send?(term) :: boolean
   def may_send?(socket) do
@@ -175,8 +179,8 @@ defmodule Netsplit.Fence do
   defp need(target, count), do: Control.emit(:fence_needed, %{target: target, count: count})
 
   @doc """
-  Sets what a rehearsal does next on this node. What meets the fence while it is `:idle` is no
-  call's doing, and while it is `:passing` the fence is open.
+  Sets the mode for the next trial of `--explore`. In `:idle`, blocked accesses count as
+  background activity and are not blamed on a call. In `:passing`, the fence is open.
   """
   @spec rehearse(:idle | :fenced | :passing) :: true
   def rehearse(trial) do
@@ -186,7 +190,7 @@ defmodule Netsplit.Fence do
     put(:trial, trial)
   end
 
-  # A call must not be taken for a part of the boot, nor a client's handshake for a part of a call.
+  # Waits for the boot's connections and handshakes, so that they are not confused with a call's.
   defp await_boot do
     cond do
       not booting?() ->
@@ -200,11 +204,11 @@ defmodule Netsplit.Fence do
     end
   end
 
-  @doc "Whether the plain boot reached anything."
+  @doc "Whether the first boot accessed anything outside the node."
   @spec needs?() :: boolean
   def needs?, do: get(:needs) not in [nil, %{}]
 
-  @doc "The first target that was refused since this was last asked."
+  @doc "Returns and clears the first target that was blocked since the last call."
   @spec take_met() :: target | nil
   def take_met,
     do: with([{_, target}] <- :ets.take(__MODULE__, :met), do: target, else: (_ -> nil))

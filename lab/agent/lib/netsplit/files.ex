@@ -1,16 +1,16 @@
 defmodule Netsplit.Files do
   @moduledoc """
-  Leads this VM's file operations into its own copy of the project.
+  Redirects this VM's file operations into its own copy of the project.
 
-  A copy is a directory, the `tree`, that has each file under its whole real path, so `..` stays
-  inside it. The project was compiled in another such directory, the `mirror`. Nodes must run
-  identical code to exchange closures, so a path that was fixed at compile time is changed when it
-  is used: every function of `:file` that takes a path passes it to `:file.file_name/1`.
+  The copy (`tree`) stores each file under its full real path, so `..` stays inside it. The
+  project was compiled in a similar directory (`mirror`). Nodes must run identical code to
+  exchange closures, so compile-time paths are rewritten on use, in `:file.file_name/1`, which
+  every `:file` function calls on its paths. Real paths that resolve into a `guarded` directory
+  are rewritten too. `Netsplit.Files.Copy` copies on demand what was not copied before the VM
+  started.
 
-  So is a real path into what is `guarded`, however it is spelled. `Netsplit.Files.Copy` makes the
-  copies that were not made before the VM started.
-
-  An old version shares modules with the working tree, and so also has paths in that `sibling` mirror.
+  An old version of the project shares modules with the working tree, so it also contains paths
+  into the working tree's mirror (`sibling`).
   """
 
   alias Netsplit.Files.Copy
@@ -43,7 +43,7 @@ defmodule Netsplit.Files do
     Patch.replace(:file, [file_name: 1, list_dir: 1, list_dir_all: 1], {__MODULE__, :file})
     Patch.replace(System, [cmd: 3], {__MODULE__, :program})
 
-    # So that NIFs and other programs get the copy too.
+    # Rewrite paths in environment variables, so that NIFs and external programs use the copy too.
     for {name, value} <- System.get_env(),
         name != "HOME" and not String.contains?(value, ":"),
         copy = moved(value),
@@ -57,7 +57,7 @@ defmodule Netsplit.Files do
   @spec layout() :: layout
   def layout, do: :persistent_term.get(__MODULE__)
 
-  @doc "The real path that an absolute path stands for."
+  @doc "Maps a path in the copy or a mirror back to the real path. Other paths are unchanged."
   @spec real(Path.t()) :: Path.t()
   def real(path), do: in_copy(path) || path
 
@@ -83,7 +83,7 @@ defmodule Netsplit.Files do
   @spec program(:cmd, list, function) :: term
   def program(:cmd, [command, arguments, options], original) do
     %{tree: tree, mirror: mirror, lazy: lazy} = layout()
-    # A program reads a dependency's files in the mirror, where they are complete.
+    # Keep dependency paths in the mirror: an external program cannot trigger copying on demand.
     others = Enum.map_join(lazy, "|", &Regex.escape(&1 <> "/"))
     paths = Regex.compile!("#{Regex.escape(mirror)}(?!#{others})")
     mirrored = &String.replace(moved(&1), mirrors(), mirror)
@@ -92,7 +92,7 @@ defmodule Netsplit.Files do
     original.(own.(command), Enum.map(arguments, own), options)
   end
 
-  # A text that is the real path of one of the user's files becomes that of its copy.
+  # If the string is the real path of one of the user's files, returns the path of its copy.
   defp moved("/" <> _ = text),
     do:
       if(real(text) != text or entered(text) == nil or socket?(text),
@@ -102,7 +102,7 @@ defmodule Netsplit.Files do
 
   defp moved(text), do: text
 
-  # PostgreSQL's is named by its directory.
+  # A PostgreSQL socket is configured by its directory, so that counts as a socket too.
   defp socket?(path) do
     case :prim_file.list_dir(path) do
       {:ok, names} -> Enum.any?(names, &List.starts_with?(&1, ~c".s.PGSQL."))
@@ -122,7 +122,7 @@ defmodule Netsplit.Files do
     end
   end
 
-  # The real path that `name` stands for, if this VM is to use a copy of it.
+  # Returns the real path of `name` if this VM should use a copy of it, or else nil.
   defp copied(name) do
     with text when is_binary(text) and text != "" <- text(name),
          absolute when is_binary(absolute) <- absolute(text) do
@@ -133,7 +133,8 @@ defmodule Netsplit.Files do
     end
   end
 
-  # The path without links, if it enters the user's files on its way, as `$PWD/../shared` does.
+  # Follows symlinks, and returns the resulting path if it passes through a guarded directory, as
+  # `$PWD/../shared` does. Otherwise returns nil.
   defp entered(absolute) do
     if not within?(Path.expand(absolute), layout().real) do
       path = walk("/", tl(Path.split(absolute)), @max_links)
@@ -166,7 +167,7 @@ defmodule Netsplit.Files do
   defp absolute("/" <> _ = path), do: path
   defp absolute(path), do: with({:ok, cwd} <- :prim_file.get_cwd(), do: "#{cwd}/#{path}")
 
-  # All VMs read the compiled modules where the code server does.
+  # Compiled modules are not copied: all VMs read them from the code path.
   defp code?(path),
     do:
       Enum.any?(Path.split(path), &(&1 in ["ebin", "consolidated"])) and

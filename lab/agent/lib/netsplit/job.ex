@@ -1,10 +1,10 @@
 defmodule Netsplit.Job do
   @moduledoc "Tells whether a call runs a job of Oban, and whether Oban would run that again."
 
-  # Also what a job has that a test builds without its worker.
+  # Oban's default. A job that a test builds without its worker has it too, so check the worker.
   @default_attempts 20
 
-  @doc "`nil` for any call but a worker's `perform/1`."
+  @doc "Returns whether a failed job would be retried, or `nil` if the call is not a `perform/1`."
   @spec attempt({module, atom}, list) :: :retried | :last | nil
   def attempt({worker, :perform}, [%{__struct__: Oban.Job} = job]),
     do: if(max(job.attempt, 1) < max_attempts(worker, job), do: :retried, else: :last)

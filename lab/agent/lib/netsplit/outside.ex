@@ -1,14 +1,14 @@
 defmodule Netsplit.Outside do
   @moduledoc """
-  Where a call reaches the world outside: a mailer, a mock of Mox, a fake, or a stub of `Req.Test`.
-
-  The recording and the nodes wrap the same functions, and see each such call as a `t:crossing/0`.
+  Describes calls to external services: mailers, Mox mocks, fakes and `Req.Test` stubs. The test
+  recorder and the nodes wrap the same functions, and represent a stubbed call as a
+  `t:crossing/0`.
   """
 
   alias Netsplit.Outside.Provider
   alias Netsplit.Patch
 
-  @typedoc "What one stub answers: a function of a mock, or a route."
+  @typedoc "Identifies a stub: a mock's function, or an HTTP route."
   @type key :: {module, atom, arity} | {:request, term, String.t(), [String.t() | nil]}
   @type crossing :: %{key: key, arguments: [term], meaning: Provider.meaning()}
   @type outcome :: {:returned, term} | {:error | :exit | :throw, term}
@@ -59,14 +59,17 @@ defmodule Netsplit.Outside do
   defp address(address),
     do: if(is_binary(address) and String.valid?(address), do: address, else: inspect(address))
 
-  @doc "From the arguments of `Mox.__dispatch__/4`. `counts` is as in `Provider.of_call/4`."
+  @doc """
+  Describes a mock call, given the arguments of `Mox.__dispatch__/4`. See `Provider.of_call/4` for
+  `counts`.
+  """
   @spec call([term], :never | :once | nil) :: crossing
   def call([mock, name, arity, arguments], counts \\ nil) do
     meaning = Provider.of_call(mock, name, arguments, counts)
     %{key: {mock, name, arity}, arguments: arguments, meaning: meaning}
   end
 
-  @doc "From the arguments of `Req.Test.call/2`."
+  @doc "Describes an HTTP request, given the arguments of `Req.Test.call/2`."
   @spec request([term]) :: crossing
   def request([conn, name]) do
     body = if is_struct(conn.body_params), do: %{}, else: conn.body_params
@@ -80,7 +83,7 @@ defmodule Netsplit.Outside do
     }
   end
 
-  @doc "What a stub made of a connection, as plain data."
+  @doc "Extracts a stub's response from the `Plug.Conn`, as plain data."
   @spec response(map) :: {:ok, map} | {:error, term}
   def response(%{private: %{req_test_exception: %{reason: reason}}}), do: {:error, reason}
 
@@ -113,7 +116,7 @@ defmodule Netsplit.Outside do
       else: apply(Plug.Conn, :send_resp, [conn, status, body])
   end
 
-  @doc "Whether an exception says that nobody has stubbed the call, or that its expectations are used up."
+  @doc "Whether the exception means that a call has no stub, or has used up its expectations."
   @spec unstubbed?(term) :: boolean
   def unstubbed?(%{__struct__: Mox.UnexpectedCallError}), do: true
 
@@ -123,8 +126,8 @@ defmodule Netsplit.Outside do
   def unstubbed?(_reason), do: false
 
   @doc """
-  Runs `fun`, and tells it whether this is the outermost crossing. A mail that leaves through a stub
-  is one effect, and not two.
+  Calls `fun` with whether this is the outermost external call, so that a mail sent through an
+  HTTP stub counts as one effect.
   """
   @spec once((boolean -> result)) :: result when result: term
   def once(fun) do

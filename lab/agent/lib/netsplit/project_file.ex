@@ -1,14 +1,14 @@
 defmodule Netsplit.ProjectFile do
   @moduledoc """
-  Gives a node the module of `mix.exs`, which configuration and code may call.
+  Loads the `mix.exs` module on a node, since configuration and code may call it.
 
-  Loading the compiler is almost half of a node's boot. So the build compiles a `mix.exs` once for
-  all nodes if it only defines functions and constants. Each node evaluates any other by itself.
+  Loading the compiler takes almost half of a node's boot. So a `mix.exs` that only defines
+  functions and constants is compiled once, during the build. Otherwise each node compiles it.
   """
 
   @name "mix.exs"
 
-  @doc "The module in Base64, or nil. The loaded one stays."
+  @doc "Compiles `mix.exs` without loading it. Returns Base64, or nil if nodes cannot share it."
   @spec compile() :: String.t() | nil
   def compile do
     with {:ok, text} <- File.read(@name),
@@ -26,7 +26,7 @@ defmodule Netsplit.ProjectFile do
     end
   end
 
-  @doc "Takes what `compile/0` returned."
+  @doc "Loads the result of `compile/0`, or compiles `mix.exs` if that was nil."
   @spec load(String.t() | nil) :: term
   def load(nil) do
     Netsplit.Compiler.load()
@@ -43,14 +43,14 @@ defmodule Netsplit.ProjectFile do
 
   defp use?(form), do: match?({:use, _, [{:__aliases__, _, [:Mix, :Project]}]}, form)
 
-  @doc "Whether a form of a module's body compiles to the same code wherever and whenever it does."
+  @doc "Whether a form in a module body compiles to the same code regardless of place and time."
   @spec constant?(Macro.t()) :: boolean
   def constant?({:@, _, [{name, _, [value]}]}) do
     name not in [:after_compile, :after_verify, :before_compile, :on_definition, :on_load] and
       Macro.quoted_literal?(value)
   end
 
-  # These run code while the file is compiled, or say where that was.
+  # Rejects functions with forms that run code at compile time or depend on the file's location.
   def constant?({kind, _, _} = form) when kind in [:def, :defp] do
     words = [:unquote, :unquote_splicing, :require, :import, :use, :__DIR__, :__ENV__]
     Enum.all?(for {name, _, _} <- Macro.prewalker(form), do: name not in words)

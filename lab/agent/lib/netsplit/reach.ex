@@ -8,7 +8,10 @@ defmodule Netsplit.Reach do
   alias Netsplit.Reach.{Compiled, Written}
   alias Netsplit.Record.Modules
 
-  @doc "`former` are the changed Elixir files as they were. Paths are relative to the project's root."
+  @doc """
+  Describes the modules, source files and tests. `former` has the previous contents of the changed
+  Elixir files. Paths are relative to the project root.
+  """
   @spec describe(%{former: [%{path: Path.t(), text: String.t()}]}) :: map
   def describe(%{former: former}) do
     modules = Netsplit.Node.modules() |> in_parallel(&compiled/1) |> Enum.concat()
@@ -93,7 +96,7 @@ defmodule Netsplit.Reach do
       %{path: path, modules: modules, takesForms: view == nil}
     end
   rescue
-    # It is not Phoenix's, so any request may reach all that it names.
+    # Not a Phoenix router. Without routes, any request may reach every module it mentions.
     _ -> []
   end
 

@@ -14,7 +14,7 @@ defmodule Netsplit.Record do
   def start(%{directory: directory, scratches: scratches, maxSnapshotBytes: max_bytes}) do
     Log.start(directory)
     State.init(scratches, max_bytes)
-    # A test runs once, so optimising it takes longer than it saves.
+    # Disable SSA optimisation: a test runs once, so it costs more time than it saves.
     System.put_env("ERL_COMPILER_OPTIONS", System.get_env("ERL_COMPILER_OPTIONS", "no_ssa_opt"))
     Application.load(:ex_unit)
     ExUnit.after_suite(&Log.event("suite", &1))
@@ -68,9 +68,8 @@ defmodule Netsplit.Record do
   end
 
   @doc """
-  Runs after the last test. Returns the public functions of the modules that matter, the writes
-  that are in no logged call, the tables of the application's schemas, and what `Callers` and
-  `Fakes` find.
+  Runs after the last test. Returns the public functions of modules that write or were called, the
+  writes outside any logged call, the schemas' tables, and the results of `Callers` and `Fakes`.
   """
   @spec finish(map) :: %{
           functions: [map],
@@ -104,11 +103,14 @@ defmodule Netsplit.Record do
   defp source(schema) do
     List.wrap(schema.__schema__(:source))
   rescue
-    # The function is not Ecto's.
+    # The module exports `__schema__/1`, but is not an Ecto schema.
     _ -> []
   end
 
-  @doc "On a node, for calls that the user wrote: the application's modules, and the functions of those that write."
+  @doc """
+  Returns the application's modules, and the functions of those that write. Runs on a node, when
+  the user wrote the calls and no tests were recorded.
+  """
   @spec code(map) :: %{modules: [String.t()], functions: [map]}
   def code(_) do
     repos = Netsplit.Database.Guard.repos()
@@ -126,7 +128,10 @@ defmodule Netsplit.Record do
     |> Enum.flat_map(fn {:ok, functions} -> functions end)
   end
 
-  @doc "A compiler tracer. Closures and stubs of test files exist only in memory, and a replay needs them."
+  @doc """
+  A compiler tracer that saves the modules of test files. They exist only in memory, and a replay
+  needs their closures and stubs.
+  """
   @spec trace(term, Macro.Env.t()) :: :ok
   def trace({:on_module, code, _}, env) do
     file = ["code", "#{env.module}.beam"]
@@ -135,7 +140,7 @@ defmodule Netsplit.Record do
     :ok
   end
 
-  # `mix test` turns it off, and a fake in a test file is wrapped from it.
+  # `mix test` disables debug info, which is needed to wrap a fake defined in a test file.
   def trace(:start, _env), do: Code.put_compiler_option(:debug_info, true)
   def trace({:remote_function, _, m, f, arity}, env), do: Plugs.called({m, f, arity}, env)
   def trace(_event, _env), do: :ok

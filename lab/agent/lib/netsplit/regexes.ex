@@ -1,7 +1,7 @@
 defmodule Netsplit.Regexes do
   @moduledoc "Since OTP 28 a compiled regex is a reference, which works only in the VM that made it."
 
-  @doc "Compiles the regexes in a term again that have come from another VM."
+  @doc "Recompiles the regexes in a term that came from another VM."
   @spec localize(value) :: value when value: term
   def localize(%{__struct__: Regex, re_pattern: pattern} = regex) when is_tuple(pattern) do
     foreign? = Enum.any?(Tuple.to_list(pattern), &(is_reference(&1) and node(&1) != node()))

@@ -10,7 +10,10 @@ defmodule Netsplit.Replay do
   end
 
   defmodule Built do
-    @moduledoc "An argument that the call computes, such as a changeset of Ash, from its first argument."
+    @moduledoc """
+    A function call that the replay evaluates, such as building an Ash changeset. Its first
+    argument may be another `Built`, which forms a pipeline.
+    """
     defstruct [:module, :function, :arguments]
     @type t :: %__MODULE__{module: module, function: atom, arguments: list}
   end
@@ -25,11 +28,15 @@ defmodule Netsplit.Replay do
     defstruct [:dictionary, :arguments]
   end
 
-  # What they hold was derived from their struct as it was.
+  # Records inside these structs are not reloaded, since the other fields derive from the old
+  # values.
   @opaque_structs [Ecto.Changeset, Ecto.Multi, Ecto.Query, MapSet] ++
                     [Ash.Changeset, Ash.ActionInput, Ash.Query]
 
-  @doc "A call whose row has been deleted is refused, as its caller's lookup would be."
+  @doc """
+  Replays a call. Returns `{:error, :not_found}` if an argument's row has been deleted, as the
+  real caller's lookup would.
+  """
   @spec call(module, atom, list | struct) :: term
   def call(module, name, %Within{dictionary: dictionary, arguments: arguments}) do
     load_closures(dictionary)
@@ -41,7 +48,7 @@ defmodule Netsplit.Replay do
     with ^empty <- call(m, f, xs), do: call(module, name, arguments)
   end
 
-  # A request is named after its action, but enters at the endpoint.
+  # A request is logged under its controller action, but replayed through the endpoint.
   def call(_module, _name, %Built{module: m, function: f, arguments: xs}), do: call(m, f, xs)
 
   def call(module, name, arguments) do
@@ -63,8 +70,8 @@ defmodule Netsplit.Replay do
 
   defp build(argument), do: argument
 
-  # A closure runs only in the version of its module that made it, and the node has rewritten that.
-  # Its name is [] while that version is not loaded.
+  # Loads the uninstrumented module of each closure, since a closure runs only with the code that
+  # created it. `Function.info/2` gives the name `[]` while that version is not loaded.
   defp load_closures(term) do
     for fun <- Netsplit.Record.Arguments.closures(term),
         Function.info(fun, :name) == {:name, []} do

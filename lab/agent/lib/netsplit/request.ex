@@ -9,7 +9,7 @@ defmodule Netsplit.Request do
   @options [:params, :body, :headers, :session, :assigns, :private | @fields]
   @test_body "--plug_conn_test--"
   @test_type {"content-type", "multipart/mixed; boundary=plug_conn_test"}
-  # `run/4` and the plugs set these themselves.
+  # These `conn.private` keys are not recorded, because `run/4` and the plugs set them.
   @rebuilt ~w(plug_session plug_session_fetch plug_session_info plug_skip_csrf_protection
               phoenix_recycled before_send)a
 
@@ -79,8 +79,8 @@ defmodule Netsplit.Request do
   end
 
   @doc """
-  What is compared of a response: whether it refuses, its status, and the path that it redirects to,
-  as in `{:ok, :created}` or `{:error, :found, "/tickets/new"}`. Bodies hold tokens and times.
+  Reduces a response to success or failure, status and redirect path, such as `{:ok, :created}` or
+  `{:error, :found, "/tickets/new"}`. The body is omitted because it contains tokens and times.
   """
   @spec answer(term) :: answer | term
   def answer(%{__struct__: Plug.Conn, status: status} = conn) do
@@ -103,7 +103,8 @@ defmodule Netsplit.Request do
     ArgumentError -> status
   end
 
-  # A browser is refused with a flash or with its form again, and some APIs with status 200.
+  # The status is not enough: HTML apps report errors with a flash or by re-rendering the form,
+  # and some APIs with status 200.
   defp refuses?(conn) do
     flash = conn.assigns[:flash] || conn.private[:phoenix_flash] || %{}
 

@@ -3,7 +3,9 @@ defmodule Netsplit.Rewrite do
 
   @type result :: {:ok, binary} | :unchanged | {:error, String.t()}
   @type form :: tuple
-  @typedoc "What to replace, and a function from the arguments and the location to the new form."
+  @typedoc """
+  Which uses to replace, and a function that builds the new form from arguments and location.
+  """
   @type replacement :: {:calls | :calls_and_captures, ([form], term -> form)} | nil
 
   @doc "The remote calls of a module. This is much faster than reading its debug info."
@@ -40,7 +42,7 @@ defmodule Netsplit.Rewrite do
   @spec replace_calls(binary, (module, atom -> replacement)) :: result
   def replace_calls(beam, replace), do: replace_calls_in(beam, fn _, m, f -> replace.(m, f) end)
 
-  @doc "`replace` also gets the function that makes the call."
+  @doc "Like `replace_calls/2`, but `replace` also receives the enclosing function."
   @spec replace_calls_in(binary, ({atom, arity}, module, atom -> replacement)) :: result
   def replace_calls_in(beam, replace) do
     with {:ok, forms} <- forms(beam) do

@@ -4,9 +4,9 @@ defmodule Netsplit.Source do
   @prelude [:alias, :import, :require, :use, :def, :defp, :@]
 
   @doc """
-  Reads a file without running any of it. Returns its prelude, and as `blocks` what `read` makes of
-  each other form and the file's version, which is 1 unless it says another up to `latest`. `read`
-  may call `invalid/2`.
+  Parses a file without running it. Returns its prelude (aliases, imports, helpers), and as
+  `blocks` the result of `read.(form, version)` for every other form. The version defaults to 1
+  and may be at most `latest`. `read` may call `invalid/2`.
   """
   @spec parse_file(String.t(), pos_integer, (Macro.t(), pos_integer -> map)) :: map
   def parse_file(text, latest, read) do
@@ -126,7 +126,7 @@ defmodule Netsplit.Source do
       end
     end
 
-    # Since Elixir 1.15 the exception no longer says what is wrong.
+    # Since Elixir 1.15 the error details are only in the diagnostics.
     {result, diagnostics} =
       if function_exported?(Code, :with_diagnostics, 1),
         do: apply(Code, :with_diagnostics, [attempt]),

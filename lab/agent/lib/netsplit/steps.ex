@@ -1,13 +1,13 @@
 defmodule Netsplit.Steps do
   @moduledoc """
-  The requests of `drill --from-tests`. Node a is the VM of `mix test`, and is called home. It runs
-  the suite once alone, and then single tests with some of their steps on node b.
+  Handles the requests of `drill --from-tests`. Node a, called home, is the VM of `mix test`. It
+  first runs the whole suite alone, then reruns single tests with some of their steps on node b.
   """
 
   alias Netsplit.Steps.{Declarations, Distribution, Program, Restart, Sandbox, Sharing}
   alias Netsplit.Steps.{State, Suite}
 
-  @doc "Runs at home before the application starts. Returns what `Program.install/0` does."
+  @doc "Sets up node a before the application starts. Returns the result of `Program.install/0`."
   @spec install(%{directory: Path.t(), temporary: Path.t()}) :: map
   def install(%{directory: directory, temporary: temporary}) do
     System.put_env("TMPDIR", temporary)
@@ -23,7 +23,7 @@ defmodule Netsplit.Steps do
     Sharing.install()
   end
 
-  @doc "Runs on node b, which never runs a test itself."
+  @doc "Sets up node b, which runs steps for node a but no tests of its own."
   @spec serve(%{home: String.t(), temporary: Path.t()}) :: nil
   def serve(%{home: home, temporary: temporary}) do
     System.put_env("TMPDIR", temporary)
@@ -34,14 +34,14 @@ defmodule Netsplit.Steps do
     nil
   end
 
-  @doc "Makes home a node, and returns its port."
+  @doc "Starts Erlang distribution on node a, and returns its port."
   @spec distribute(%{name: String.t(), cookie: String.t()}) :: :inet.port_number()
   def distribute(%{name: name, cookie: cookie}) do
     Restart.stop()
     Distribution.start(String.to_atom(name), cookie)
   end
 
-  @doc "Gives node b the code of home, since a closure runs only where its module is the same."
+  @doc "Copies node a's code to node b, since a closure needs an identical module to run."
   @spec adopt(%{name: String.t()}) :: nil
   def adopt(%{name: name}) do
     State.put(:other, String.to_atom(name))

@@ -6,7 +6,7 @@ defmodule Netsplit.TestHelper do
 
   alias Ecto.Adapters.SQL.Sandbox
 
-  @doc "Does nothing if one of the Repos is running."
+  @doc "Runs the test helper, unless the application starts one of the Repos itself."
   @spec start([module]) :: :ok
   def start(repos) do
     files = Enum.flat_map(["", "apps/*/"], &Path.wildcard(&1 <> "test/test_helper.exs"))
@@ -21,7 +21,7 @@ defmodule Netsplit.TestHelper do
     :ok
   end
 
-  # A Repo of the last start may still be shutting down.
+  # Once true, this stays true: a Repo from the previous start may still be shutting down.
   defp needed?(repos) do
     if missing?(repos), do: :persistent_term.put(__MODULE__, true)
     :persistent_term.get(__MODULE__, false)
@@ -42,7 +42,7 @@ defmodule Netsplit.TestHelper do
     File.cd!(Path.dirname(Path.dirname(file)), fn -> Code.eval_file("test/test_helper.exs") end)
   end
 
-  @doc "Stops the processes that the file has linked to itself."
+  @doc "Stops the linked processes that the test helper started."
   @spec stop() :: :ok
   def stop do
     with owner when is_pid(owner) <- Process.whereis(__MODULE__) do

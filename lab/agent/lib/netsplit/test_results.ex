@@ -2,14 +2,14 @@ defmodule Netsplit.TestResults do
   @moduledoc "An ExUnit formatter that sends the result of each test to the CLI."
   use GenServer
 
-  @doc "With `parameterize:`, each set of parameters makes a test of its own."
+  @doc "Returns a test's id. With `parameterize:`, each parameter set has its own id."
   @spec id(map) :: String.t()
   def id(%{parameters: parameters} = test) when map_size(parameters) > 0,
     do: "#{inspect(test.module)} #{test.name} ##{position(test.module, parameters)}"
 
   def id(test), do: "#{inspect(test.module)} #{test.name}"
 
-  # The text of the parameters may differ between VMs, or hide a difference.
+  # Uses the index, because inspected parameters may differ between VMs or be ambiguous.
   defp position(module, parameters),
     do: Enum.find_index(module.__ex_unit__(:config).parameterize, &(&1 === parameters))
 

@@ -1,12 +1,12 @@
 defmodule Netsplit.UserBuild do
   @moduledoc """
-  Starts the lab's build of an application from the user's, which it only reads.
+  Seeds the lab's build of an application from the user's build, without modifying that.
 
-  Mix compiles a project again when its directory changes. So the paths in the modules and in the
-  manifest are changed to those of the mirror. A source whose code may depend on its directory in
-  any other way is marked as stale, and Mix compiles it with whatever else it finds stale.
+  Mix recompiles a project whose directory changed, so paths in the modules and the manifest are
+  rewritten to the mirror (the lab's copy of the project). Sources that may depend on their
+  directory in other ways are marked stale, and Mix recompiles them.
 
-  Reads use `:prim_file`, because `Netsplit.Files` leads `File` into the mirror.
+  Reads use `:prim_file`, because `Netsplit.Files` redirects `File` into the mirror.
   """
 
   alias Netsplit.{Cache, Files}
@@ -15,7 +15,7 @@ defmodule Netsplit.UserBuild do
   @reads_surroundings ~w(__DIR__ __ENV__.file File.cwd Path.expand Path.absname
                          System.get_env System.fetch_env)
 
-  @doc "Does nothing if the lab has a build, or the user's is missing or not understood."
+  @doc "Copies the user's build, unless the lab has one or the user's is missing or unsupported."
   @spec adopt(Path.t(), Path.t(), Path.t()) :: term
   def adopt(theirs, ours, directory) do
     if not File.exists?(Path.join(ours, @manifest)) and adoptable?(theirs) do
@@ -27,8 +27,9 @@ defmodule Netsplit.UserBuild do
     end
   end
 
-  # A checkpoint is left by a compilation that failed, and a real `priv` may hold a product such as
-  # a NIF. Beyond ASCII, a charlist does not have the bytes of its path.
+  # Rejects builds with a checkpoint (left by a failed compilation), a `priv` that is not a
+  # symlink (it may contain a built NIF), or non-ASCII paths (their charlists differ from their
+  # bytes).
   defp adoptable?(theirs) do
     %{mirror: mirror, roots: roots} = Files.layout()
     manifests = list(Path.join(theirs, ".mix"))
@@ -54,22 +55,24 @@ defmodule Netsplit.UserBuild do
         stale?
       end)
 
-    # Mix checks the versions of Elixir and OTP in the first, and `compile_env` in the second.
+    # Mix checks the Elixir and OTP versions in the `_scm` file, and `compile_env` in the `.app`
+    # file.
     [scm, app] = ["#{@manifest}_scm", "ebin/#{Path.basename(ours)}.app"]
     for name <- [scm, app], do: File.write!(to.(name), read!(from.(name)))
     File.touch!(to.(scm), modified(from.(scm)))
-    # Its paths are the user's, so Mix must write it again.
+    # Backdate the `.app` file so that Mix regenerates it, since it contains the user's paths.
     File.touch!(to.(app), {{2000, 1, 1}, {0, 0, 0}})
 
-    # Mix then compares the configuration and the locked versions with those of the manifest.
+    # Touching this makes Mix compare the config and locked versions with those in the manifest.
     File.touch!(to.(".mix/compile.lock"))
-    # The user may have compiled meanwhile.
+    # Abort if the user recompiled during the copy.
     ^stored = read!(from.(@manifest))
     Cache.write(to.(@manifest), :erlang.term_to_binary(put_elem(manifest, 2, sources)))
     File.touch!(to.(@manifest), modified(from.(@manifest)))
   end
 
-  # No file has the size -1. Older manifests have a list, with the path in each record.
+  # Marks a source as stale by setting its size to -1. Older manifests use a list instead of a
+  # map.
   defp mark_stale(%{} = sources, stale?),
     do: Map.new(sources, fn {path, record} -> {path, mark_stale(record, path, 1, stale?)} end)
 
@@ -92,7 +95,7 @@ defmodule Netsplit.UserBuild do
     with {:ok, beam} <- :prim_file.read_file(file),
          {:ok, _, chunks} <- :beam_lib.all_chunks(beam),
          %{~c"CInf" => info, ~c"Dbgi" => debug, ~c"Attr" => attributes} = all <- Map.new(chunks),
-         # It was compiled in this directory, with debug info.
+         # Require a module that was compiled in this project's directory, with debug info.
          true <- move(info) != info and not String.ends_with?(debug, "none"),
          constants = [attributes, all[~c"StrT"] | literals(all[~c"LitT"])],
          false <- Enum.any?(constants, &names_directory?/1),
@@ -103,8 +106,9 @@ defmodule Netsplit.UserBuild do
     end
   end
 
-  # A path may have climbed out of the project, so any in the same top-level directory counts.
-  # `Logger` and Ecto's queries name their source file, which is harmless.
+  # Whether a constant contains a path under the project's top-level directory, since `..` may
+  # have led out of the project. Source file paths, as embedded by `Logger` and Ecto, are
+  # harmless.
   defp names_directory?(bytes) do
     tops = for root <- Files.layout().roots, do: Path.join(Enum.take(Path.split(root), 2))
     rest = replace_paths(bytes, &if(Path.extname(&1) in ~w(.ex .eex .heex), do: "", else: &1))
@@ -131,8 +135,8 @@ defmodule Netsplit.UserBuild do
     for <<length::32, term::binary-size(length) <- table>>, do: term
   end
 
-  # A term is not decoded, so it gets exactly the bytes that the compiler would write in the mirror.
-  # The MD5 of a module depends on them, and a deploy drill compares that between versions.
+  # Rewrites paths without decoding the term, to get exactly the bytes that the compiler would
+  # write. A module's MD5 depends on them, and a deploy drill compares MD5s between versions.
   defp move(<<131, 80, _size::32, compressed::binary>>) do
     term = move(:zlib.uncompress(compressed))
     <<131, 80, byte_size(term)::32>> <> :zlib.compress(term)

@@ -6,7 +6,7 @@ defmodule Mix.Netsplit.Command do
   @set_by_erl [~c"BINDIR", ~c"EMU", ~c"PROGNAME", ~c"ROOTDIR"]
   @resize_interval 500
 
-  # The commands that a summary advises then begin with `mix`.
+  # Makes the CLI prefix the commands it suggests with `mix`.
   @under_mix {~c"NETSPLIT_UNDER_MIX", ~c"1"}
 
   @doc "Returns the exit status."
@@ -63,21 +63,22 @@ defmodule Mix.Netsplit.Command do
         Guard.suspend(guard)
         await(port, guard, input, if_ok)
     after
-      # Not every supported OTP reports SIGWINCH.
+      # Poll for terminal resizes, because not every supported OTP version reports SIGWINCH.
       @resize_interval ->
         Guard.tell(guard, "resize")
         await(port, guard, input, if_ok)
     end
   end
 
-  # By the module: an archive and a dependency may both have the application's name.
+  # Locates `priv` from this module's file, since an archive and a dependency may share the app
+  # name.
   defp priv(file) do
     root = __MODULE__ |> :code.which() |> :filename.dirname() |> :filename.dirname()
     Path.join([bytes(to_string(root)), "priv", file])
   end
 
-  # Under LANG=C the VM takes each byte of an argument or a path for a character.
-  # The arguments in an alias are already right.
+  # Undoes the VM's Latin-1 decoding of arguments and paths under LANG=C. Arguments from a Mix
+  # alias are already correct.
   defp bytes(text) do
     with :latin1 <- :file.native_name_encoding(),
          raw when is_binary(raw) <- :unicode.characters_to_binary(text, :utf8, :latin1),

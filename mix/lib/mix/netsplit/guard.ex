@@ -10,14 +10,14 @@ defmodule Mix.Netsplit.Guard do
     guard
   end
 
-  @doc "Stops the command and the VM. Returns when the shell has resumed the job."
+  @doc "Suspends the command and the VM. Returns when the shell has resumed the job."
   @spec suspend(port()) :: :ok
   def suspend(guard), do: Enum.each(["suspend", "take-keys", "signal CONT"], &tell(guard, &1))
 
   @spec close(port()) :: :ok
   def close(guard), do: tell(guard, "close")
 
-  @doc "Returns when the guard has done it, or has exited."
+  @doc "Sends a request to `guard.sh`, and waits until it replies or exits."
   @spec tell(port(), String.t()) :: :ok
   def tell(guard, request) do
     monitor = Port.monitor(guard)

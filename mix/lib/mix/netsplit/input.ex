@@ -1,19 +1,19 @@
 defmodule Mix.Netsplit.Input do
   @moduledoc false
-  # Before OTP 28 the VM reads standard input from its start, unasked. There the command gets its
-  # input from the VM: it sends a packet to ask, and gets what has arrived, or an empty one at the end.
+  # Before OTP 28 the VM consumes standard input from startup, so it must relay it to the CLI. The
+  # CLI sends a request packet, and receives the available bytes, or an empty packet at EOF.
   #
-  # A relay is a task that takes `:read` and `:close`. It starts at the first request, so a command
-  # that reads nothing leaves the input to the next task of an alias.
+  # The relay is a task that accepts `:read` and `:close`. It starts on the first request, so a
+  # command that reads nothing leaves the input for the next task of an alias.
   alias Mix.Netsplit.Input.{Otp25, Otp26}
 
   @type t :: :unused | Task.t()
 
-  @doc "The environment variable that tells the command whether to ask."
+  @doc "Returns the environment variable that tells the CLI whether its input is relayed."
   @spec variable() :: {charlist(), charlist() | false}
   def variable, do: {~c"NETSPLIT_RELAYED_INPUT", otp() < 28 and reads?() and ~c"1"}
 
-  @doc "The caller gets `{#{inspect(__MODULE__)}, bytes}`."
+  @doc "Requests input, which the caller receives as `{#{inspect(__MODULE__)}, bytes}`."
   @spec request(t()) :: t()
   def request(:unused) do
     owner = self()
@@ -42,7 +42,7 @@ defmodule Mix.Netsplit.Input do
 
   defp otp, do: String.to_integer(System.otp_release())
 
-  # The last of these flags counts.
+  # Whether the VM reads standard input. The last of `-noshell` and `-noinput` wins.
   defp reads? do
     flags = for {flag, _} <- :init.get_arguments(), flag in [:noshell, :noinput], do: flag
     List.last(flags) != :noinput

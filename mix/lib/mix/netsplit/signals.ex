@@ -1,6 +1,7 @@
 defmodule Mix.Netsplit.Signals do
   @moduledoc false
-  # `System.trap_signal/2` keeps OTP's handler, which stops the VM before the lab has cleaned up.
+  # Replaces OTP's signal handler. `System.trap_signal/2` would keep it, and it stops the VM
+  # before the lab has cleaned up.
   @behaviour :gen_event
 
   @server :erl_signal_server

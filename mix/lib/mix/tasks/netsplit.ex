@@ -24,7 +24,7 @@ defmodule Mix.Tasks.Netsplit do
   @impl true
   @spec run([String.t()]) :: :ok
   def run(args) do
-    # An alias may have several commands.
+    # Allow an alias to run this task more than once.
     Mix.Task.reenable("netsplit")
 
     with :ok <- check_system(), {:ok, node} <- find_node() do

@@ -1,7 +1,7 @@
 defmodule Netsplit.Actions.Places do
   @moduledoc """
-  Where an action stands in the user's code. Ash runs its statements with none of that code on the
-  stack, so on a node each action under way adds a frame of its own.
+  Locates Ash actions in the user's source. Ash runs an action's SQL with no user code on the
+  stack, so on a node each running action adds a synthetic stack frame.
   """
 
   @compile {:no_warn_undefined, Ash.Resource.Info}
@@ -34,8 +34,9 @@ defmodule Netsplit.Actions.Places do
   end
 
   @doc """
-  What may read the record of an action, in order: a function of a change or a validation, or a
-  built-in validation with its field. The last is the action itself.
+  Lists, in order, the code that may read an action's record, each with its stack frames: the MFA
+  of a change or validation, or the field of a built-in validation. The last entry is the action
+  itself.
   """
   @spec readers(Actions.t()) :: [{mfa | atom, [map]}]
   def readers({resource, name} = action) do
@@ -73,10 +74,12 @@ defmodule Netsplit.Actions.Places do
   defp relative(frame),
     do: %{frame | path: Path.relative_to(frame.path, Netsplit.Node.project().root)}
 
-  @doc "The actions of a module, like the functions of `Netsplit.Record.Modules.functions/2`."
+  @doc """
+  Lists a module's non-read actions, in the format of `Netsplit.Record.Modules.functions/2`.
+  """
   @spec actions(Modules.t()) :: [map]
   def actions(%{module: module, path: source, imports: imports}) do
-    # Asking a module loads it.
+    # Check the imports first, because `Actions.resource?/1` loads the module.
     uses_ash? =
       Enum.any?(imports, &String.starts_with?(Atom.to_string(elem(&1, 0)), "Elixir.Ash."))
 
@@ -105,7 +108,8 @@ defmodule Netsplit.Actions.Places do
 
   defp own?(path), do: not Modules.in_dependency?(path)
 
-  # A default action, or one that an extension adds, has no annotation. Nor has any before Spark 2.3.
+  # Finds an action's line by text search. Default actions and those added by extensions have no
+  # source annotation, and before Spark 2.3 no action has one.
   defp searched(resource, %{type: type, name: name}) do
     {_, beam, _} = :code.get_object_code(resource)
     {:ok, {_, [compile_info: info]}} = :beam_lib.chunks(beam, [:compile_info])

@@ -1,7 +1,7 @@
 defmodule Netsplit.Actions.Records do
   @moduledoc """
-  Loads a record of Ash again as its caller did: in its tenant, and with the relationships,
-  aggregates and calculations that it had, since an action may decide on those too.
+  Reloads an Ash record as its caller loaded it: in the same tenant, and with the same
+  relationships, aggregates and calculations, since an action may depend on them.
   """
 
   @compile {:no_warn_undefined, [Ash, Ash.Expr, Ash.Resource.Info, Ash.ToTenant]}
@@ -10,8 +10,9 @@ defmodule Netsplit.Actions.Records do
   alias Netsplit.Actions
 
   @doc """
-  The options with which `get/3` loads the record, and the fields that this does not load. Nil for
-  any other struct, and if the primary read action is missing or does not find it.
+  Returns `{options, fields}`: the options for reloading the record with `get/3`, and the fields
+  that a reload would lose. Returns nil if the struct is not a stored Ash record, or if the
+  primary read action is missing or does not find it.
   """
   @spec reload(struct, keyword) :: {keyword, keyword} | nil
   def reload(%resource{} = record, key) do
@@ -65,7 +66,8 @@ defmodule Netsplit.Actions.Records do
     Enum.sort_by(for(value <- values, had?.(value), do: value.name) ++ related, &is_tuple/1)
   end
 
-  # Any other needs what the record does not tell, or runs code that may call a mock.
+  # Only expressions without arguments or an actor can be reloaded. Other calculations need input
+  # that the record lacks, or run code that may call a mock.
   defp of_rows?(%{calculation: {Ash.Resource.Calculation.Expression, options}, arguments: []}),
     do: not Ash.Expr.template_references_actor?(options[:expr])
 

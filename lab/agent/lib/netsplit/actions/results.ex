@@ -1,10 +1,10 @@
 defmodule Netsplit.Actions.Results do
-  @moduledoc "What an action returns, without the changesets and stacks that Ash puts into it."
+  @moduledoc "Simplifies the results of Ash actions by removing changesets and stack traces."
 
   @classes [Ash.Error.Invalid, Ash.Error.Forbidden, Ash.Error.Framework, Ash.Error.Unknown]
   @internal [:__metadata__, :__order__, :__lateral_join_source__]
 
-  @doc "Why Ash refused: the name of the first error, and its field."
+  @doc "Returns the name and field of the first error in an Ash error result, or else nil."
   @spec refusal(term) :: String.t() | nil
   def refusal({:error, %class{errors: errors}}) when class in [Ash.Changeset | @classes],
     do: reason(errors)
@@ -19,12 +19,12 @@ defmodule Netsplit.Actions.Results do
     end
   end
 
-  @doc "A term to compare and show in place of a struct of Ash, or else the struct."
+  @doc "Simplifies an Ash struct for comparison and display. Returns other structs unchanged."
   @spec plain(struct) :: term
   def plain(%class{errors: errors}) when class in [Ash.Changeset | @classes],
     do: %{__struct__: class, errors: Enum.map(leaves(errors), &text/1)}
 
-  # The tag lets a bulk action be refused like any other.
+  # Return a tagged tuple, so that a failed bulk action is recognised like any other failure.
   def plain(%{__struct__: Ash.BulkResult, status: status, records: records, errors: errors}) do
     cond do
       status != :success -> {status, Enum.map(leaves(errors), &text/1)}

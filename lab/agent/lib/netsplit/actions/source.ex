@@ -1,5 +1,7 @@
 defmodule Netsplit.Actions.Source do
-  @moduledoc "An action as Elixir source: writes a recorded one, and recognises it in a race file."
+  @moduledoc """
+  Prints a recorded Ash action as Elixir source, and recognises actions in race files.
+  """
 
   alias Netsplit.Actions
   alias Netsplit.Replay.Built
@@ -8,7 +10,7 @@ defmodule Netsplit.Actions.Source do
   @functions ~w(is_nil now today ago from_now contains)a
   @expressions [Ash.Query.BooleanExpression, Ash.Query.Call, Ash.Query.Not]
 
-  @doc "A pipeline. `code` writes any other term."
+  @doc "Prints the call as a pipeline. `code` converts an argument to source text."
   @spec pipeline(Built.t(), (term -> String.t())) :: String.t()
   def pipeline(%Built{module: module, function: name, arguments: [first | rest]}, code) do
     arguments =
@@ -51,7 +53,7 @@ defmodule Netsplit.Actions.Source do
   defp expression(value, code) when is_atom(value) or is_number(value), do: code.(value)
   defp expression(value, code), do: "^#{code.(value)}"
 
-  # `(not x)` is parsed as a block, which Ash does not take.
+  # Parenthesize only binary operations: `(not x)` parses as a block, which Ash rejects.
   defp operand(inner, code) do
     binary? =
       match?(%{__struct__: Ash.Query.BooleanExpression}, inner) or
@@ -60,7 +62,7 @@ defmodule Netsplit.Actions.Source do
     if binary?, do: "(#{expression(inner, code)})", else: expression(inner, code)
   end
 
-  @doc "The action that quoted code ends with, if it names the resource in full."
+  @doc "Returns the action that the last expression runs, if it uses the resource's full name."
   @spec action(Macro.t()) :: Actions.t() | nil
   def action({:__block__, _, [_ | _] = forms}), do: action(List.last(forms))
 
@@ -91,7 +93,7 @@ defmodule Netsplit.Actions.Source do
 
   defp expanded(_code), do: nil
 
-  @doc "Maps the calls in quoted code that load a record."
+  @doc "Replaces each `Ash.get!` call in the AST with the result of `fun`."
   @spec map_loads(Macro.t(), (Macro.t() -> Macro.t())) :: Macro.t()
   def map_loads(code, fun) do
     Macro.postwalk(unpiped(code), fn

@@ -1,5 +1,8 @@
 defmodule Netsplit.Database.Aliases do
-  @moduledoc "Reads, in a Mix task, what decides where `mix ecto.migrate` finds its migrations."
+  @moduledoc """
+  Reads the Mix aliases and paths that determine where `mix ecto.migrate` finds migrations. Runs
+  inside a Mix task.
+  """
 
   @type project :: %{application: atom, aliases: %{atom => [[String.t()]]}}
 
@@ -26,7 +29,7 @@ defmodule Netsplit.Database.Aliases do
     %{application: config[:app], aliases: aliases}
   end
 
-  # Mix reports an open quote only when the alias runs.
+  # Tolerate an unclosed quote: Mix itself reports it only when the alias runs.
   defp words(task) do
     OptionParser.split(task)
   rescue

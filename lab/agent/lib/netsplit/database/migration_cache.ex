@@ -1,12 +1,12 @@
 defmodule Netsplit.Database.MigrationCache do
   @moduledoc """
-  Compiling the migrations takes longer than running them, so a migration that only defines functions
-  and constants is compiled once. Any other is compiled in each run.
+  Caches compiled migrations, since compiling takes longer than running them. Only migrations that
+  define nothing but functions and constants are cached.
   """
 
   alias Netsplit.{Cache, Compiler, Patch, ProjectFile, Source}
 
-  @doc "Call it before `Ecto.Migrator` runs."
+  @doc "Patches `Ecto.Migrator` to use the cache. Must be called before it runs."
   @spec install() :: term
   def install do
     with false <- Patch.wrapped?(Ecto.Migrator),
@@ -40,7 +40,7 @@ defmodule Netsplit.Database.MigrationCache do
 
   def load(_name, arguments, original), do: apply(original, arguments)
 
-  # The macros of `Ecto.Query` are spread over its application.
+  # Use Ecto's version, because the `Ecto.Query` macros are implemented in many modules.
   defp version(Ecto.Query), do: to_string(Application.spec(:ecto, :vsn))
   defp version(module), do: module.module_info(:md5)
 
@@ -48,7 +48,7 @@ defmodule Netsplit.Database.MigrationCache do
     with {:ok, {:defmodule, _, [_, [do: body]]} = code} <- Code.string_to_quoted(text),
          {[_], forms} <- Enum.split_with(Source.forms(body), &use?/1),
          true <- Enum.all?(forms, &(directive?(&1) or ProjectFile.constant?(&1))),
-         # A struct is expanded with the fields that it has now.
+         # Struct literals expand to the struct's current fields, so cached code could go stale.
          false <- Enum.any?(Macro.prewalker(code), &match?({:%, _, _}, &1)),
          _ = Compiler.load(),
          [compiled] <- Code.compile_file(file) do

@@ -1,5 +1,7 @@
 defmodule Netsplit.Database.Migrations do
-  @moduledoc "Gives a scratch database its schema, from the sources, as Ecto's Mix tasks do."
+  @moduledoc """
+  Loads the structure dump and runs the migrations on a scratch database, as Ecto's Mix tasks do.
+  """
 
   @compile {:no_warn_undefined, [Ecto.Migrator]}
 
@@ -94,7 +96,8 @@ defmodule Netsplit.Database.Migrations do
     Ecto.Migrator.run(repo, paths, :up, all: true, log: false, prefix: prefix)
   end
 
-  # The working directory of a node may lack what only the build needs, such as `deps`.
+  # Fall back to the project root: a node's working directory may lack build-only directories such
+  # as `deps`.
   defp locate(path) do
     here = Path.expand(path)
     if File.exists?(here), do: here, else: Path.expand(path, Netsplit.Node.project().root)

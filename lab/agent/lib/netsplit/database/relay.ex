@@ -1,8 +1,7 @@
 defmodule Netsplit.Database.Relay do
   @moduledoc """
-  Leads this node's connections to the database servers through the CLI, which can cut them.
-
-  Only the socket is redirected, so TLS and error messages still see the configured host.
+  Routes this node's database connections through a proxy in the CLI, which can cut them. Only the
+  socket is redirected, so TLS and error messages still use the configured host.
   """
 
   alias Netsplit.Database.Target
@@ -25,7 +24,9 @@ defmodule Netsplit.Database.Relay do
     end
   end
 
-  @doc "Takes the result of Postgrex's connect, and tells the CLI which session is this node's."
+  @doc """
+  Reports the backend pid of a new Postgrex connection to the CLI, if the relay is installed.
+  """
   @spec report(term) :: term
   def report({:ok, %{connection_id: pid}}) when is_integer(pid),
     do: :persistent_term.get(__MODULE__, nil) && Netsplit.Control.emit(:database_session, pid)

@@ -6,7 +6,8 @@ defmodule Netsplit.Database.SQLite do
   alias Exqlite.Sqlite3
   alias Netsplit.Database.SQLite.{Query, Target}
 
-  # A restore neither follows nor checks references, and waits for a killed call's rollback.
+  # Restoring a snapshot must not cascade or check foreign keys, and may have to wait for the
+  # rollback of a killed call.
   @own [foreign_keys: :off, busy_timeout: 20_000]
 
   @doc "Creates `file`, and keeps it open. It is deleted when the control channel closes."
@@ -16,7 +17,7 @@ defmodule Netsplit.Database.SQLite do
       for suffix <- ["", "-wal", "-shm", "-journal"], do: :prim_file.delete(file <> suffix)
     end)
 
-    # The key of an encrypted file and the extensions are the Repo's. WAL is the adapter's default.
+    # Use the Repo's encryption key and extensions. WAL is the adapter's default journal mode.
     options =
       Module.concat([name]).config()
       |> Keyword.take([:key, :custom_pragmas, :load_extensions, :journal_mode, :auto_vacuum])
@@ -37,7 +38,7 @@ defmodule Netsplit.Database.SQLite do
     execute(%{file: file, sql: "PRAGMA ignore_check_constraints = ON"})
   end
 
-  @doc "Returns the one value of a query."
+  @doc "Runs a query that selects a single value, and returns that value."
   @spec query(%{file: Path.t(), sql: String.t()}) :: term
   def query(%{file: file, sql: sql}) do
     %{db: db, prepared: prepared} = connection(file)
@@ -58,7 +59,8 @@ defmodule Netsplit.Database.SQLite do
     nil
   end
 
-  # The connection would go on with the deleted file, and see none of the application's rows.
+  # Raises if the file was deleted or replaced: the connection would keep using the old file, and
+  # miss the application's rows.
   defp connection(file) do
     connection = :persistent_term.get({__MODULE__, file})
     if inode(file) != connection.inode, do: raise("The file was deleted or replaced.")
@@ -69,7 +71,10 @@ defmodule Netsplit.Database.SQLite do
     with {:ok, info} <- :prim_file.read_file_info(file), do: File.Stat.from_record(info).inode
   end
 
-  @doc "SQLite has no booleans, times or UUIDs. The application's schemas tell which columns hold them."
+  @doc """
+  Returns the Ecto type of each column in the application's schemas. SQLite itself has no boolean,
+  time or UUID types.
+  """
   @spec types(map) :: [%{table: String.t(), column: atom, type: atom}]
   def types(_) do
     for module <- Netsplit.Node.modules(),
@@ -84,7 +89,7 @@ defmodule Netsplit.Database.SQLite do
         type when is_atom(type) <- [Ecto.Type.type(schema.__schema__(:type, field))],
         do: %{table: table, column: schema.__schema__(:field_source, field), type: type}
   rescue
-    # The functions are not Ecto's.
+    # The module exports `__schema__`, but is not an Ecto schema.
     _ -> []
   end
 end

@@ -17,7 +17,9 @@ defmodule Netsplit.Drill.Blame do
   @spec crashed(t, pid, module, Places.place() | nil) :: t
   def crashed(blame, pid, module, place), do: remember(blame, {pid, :crash, {module, place}})
 
-  @doc "Takes the report of a supervisor that has given up, or could not start a child."
+  @doc """
+  Returns the culprit for the report of a supervisor that gave up or could not start a child.
+  """
   @spec child_failed(t, pid, {:ok, atom} | :undefined, map) :: {culprit, t}
   def child_failed(blame, supervisor, application, %{offender: offender} = report) do
     application = with {:ok, name} <- application, do: name
@@ -42,7 +44,10 @@ defmodule Netsplit.Drill.Blame do
     {culprit, remember(blame, {supervisor, :supervisor, culprit})}
   end
 
-  @doc "A child that has exited, unless it logged why. One that a link or a kill ends logs nothing."
+  @doc """
+  Returns an exited child as a culprit, or nil if its exit was already logged. A child terminated
+  by a link or a kill logs nothing.
+  """
   @spec unreported(t, keyword) :: culprit | nil
   def unreported(blame, offender),
     do: if(not List.keymember?(blame.ended, pid(offender[:pid]), 0), do: child(offender))
@@ -80,7 +85,7 @@ defmodule Netsplit.Drill.Blame do
   defp deeper({_, %{}} = culprit, _child), do: culprit
   defp deeper(_unknown, child), do: child
 
-  # The line that failed says more than the one that starts the child, if it is in the same file.
+  # Prefer the failing line to the child's own location, if both are in the same file.
   defp at_line({module, %{path: path}}, %{path: path} = place), do: {module, place}
   defp at_line({module, nil}, place), do: {module, place}
   defp at_line(child, _elsewhere), do: child

@@ -6,7 +6,7 @@ defmodule Netsplit.Drill.Calls do
   # Longer than the default timeout of a call, so that the application's own fires first.
   @timeout 6_000
 
-  @doc "Makes them at the same time."
+  @doc "Runs the calls concurrently and returns their outcomes."
   @spec make([map]) :: [map]
   def make(calls) do
     calls
@@ -14,7 +14,9 @@ defmodule Netsplit.Drill.Calls do
     |> Enum.flat_map(&elem(&1, 1))
   end
 
-  @doc "What `started` is, given the result of a start."
+  @doc """
+  Extracts the drill's `started` variable from a `start` call's result, such as `{:ok, value}`.
+  """
   @spec unwrap(term) :: term
   def unwrap(result)
       when tuple_size(result) > 1 and (elem(result, 0) == :ok or is_pid(elem(result, 0))) do
@@ -24,7 +26,10 @@ defmodule Netsplit.Drill.Calls do
 
   def unwrap(result), do: result
 
-  @doc "`:rpc` and `:erpc.multicall` return what another node raised."
+  @doc """
+  Finds and formats a remote exception inside a value, or returns nil. `:rpc` and
+  `:erpc.multicall` return such exceptions instead of raising them.
+  """
   @spec remote_failure(term) :: String.t() | nil
   def remote_failure({:badrpc, {:EXIT, reason}}), do: Text.exit_reason(reason)
 
@@ -64,7 +69,7 @@ defmodule Netsplit.Drill.Calls do
       Places.put(%{error: error}, Places.frame(__STACKTRACE__))
   end
 
-  # `leader?()`, `leader()` and `role()` each have their way to say that it is this node.
+  # Covers the usual results of `leader?()`, `leader()` and `role()` on the leader.
   defp claims?(value), do: value in [true, node(), :leader, :primary, :master]
 
   defp result(value),

@@ -20,13 +20,13 @@ defmodule Netsplit.Drill.Clock do
              into: %{},
              do: {{module, name, arity}, {__MODULE__, :"#{module}_#{name}"}}
 
-  @doc "Loads the rewritten modules. Returns a note for each that reads the clock and stays as it is."
+  @doc "Loads the rewritten modules. Returns a note for each clock-reading module that failed."
   @spec prepare(map) :: [String.t()]
   def prepare(_) do
     standard = for module <- @standard, do: to_string(:code.which(module))
     files = Enum.flat_map(directories(), &beams/1)
     versions = for module <- [__MODULE__, Rewrite], do: module.module_info(:md5)
-    # Dependencies change less often than the project, and take longer.
+    # Cache dependencies separately: they change less often and take longer to rewrite.
     {own, others} = Enum.split_with(files, &own?/1)
 
     results =
@@ -46,7 +46,7 @@ defmodule Netsplit.Drill.Clock do
     nil
   end
 
-  @doc "The code of a module that has no file, with its reads of the clock replaced."
+  @doc "Replaces the clock reads in an in-memory BEAM binary. Returns it unchanged on failure."
   @spec rewritten(binary) :: binary
   def rewritten(beam), do: with({:ok, code} <- rewrite(beam), do: code, else: (_ -> beam))
 
@@ -130,7 +130,8 @@ defmodule Netsplit.Drill.Clock do
     end)
   end
 
-  # Recompiling is slow, and only a capture needs it.
+  # Relink the import table where possible. Recompiling is slow, and only function captures need
+  # it.
   defp rewrite(beam) do
     imports = Rewrite.imports(beam)
 
@@ -156,7 +157,8 @@ defmodule Netsplit.Drill.Clock do
 
   defp load(module, {:ok, code}) do
     cond do
-      # The lab's isolation must stay. These modules read the clock only for telemetry.
+      # Reloading would undo the patches that isolate the lab. The patched modules read the clock
+      # only for telemetry.
       Patch.wrapped?(module) ->
         :ok
 

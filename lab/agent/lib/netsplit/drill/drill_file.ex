@@ -10,7 +10,10 @@ defmodule Netsplit.Drill.DrillFile do
   @code [:setup, :write, :observe]
   @invariants %{at_most_one: "at-most-one", always: "always", eventually: "eventually"}
 
-  @doc "`scenarios` are the names that a drill may list. `limits` is the table of the flags too."
+  @doc """
+  Parses a drill file. `scenarios` are the valid scenario names, and `limits` are the bounds that
+  also apply to the CLI flags.
+  """
   @spec parse(%{text: String.t(), scenarios: [String.t()], limits: map}) :: map
   def parse(%{text: text, scenarios: scenarios, limits: limits}) do
     limits = Map.put(limits, :names, scenarios)

@@ -1,7 +1,7 @@
 defmodule Netsplit.Drill.Elements do
   @moduledoc """
-  Takes a value apart, so that two long ones can be shown as a difference. An element is an item of
-  a list or a set, or else a plain value, printed after the keys that lead to it.
+  Flattens a value into lines, so that two long values can be diffed. Each line is a list item, a
+  set member or a scalar, prefixed with its key path.
   """
 
   alias Netsplit.Drill.Text
@@ -34,7 +34,7 @@ defmodule Netsplit.Drill.Elements do
 
   defp items(list, path), do: Enum.map(list, &(path <> Text.value(&1)))
 
-  # An empty collection has no element, but its key must not go unnoticed.
+  # Emit a line for a nested empty collection, so that its key still appears in the diff.
   defp pairs([], ""), do: []
   defp pairs([], path), do: [path <> "(empty)"]
 

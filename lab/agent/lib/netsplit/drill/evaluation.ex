@@ -6,7 +6,7 @@ defmodule Netsplit.Drill.Evaluation do
   @type t :: {pid, reference}
   @type result :: {:ok, term} | {:error, String.t()} | :timeout
 
-  @doc "Kills the process if it takes too long."
+  @doc "Runs the function in a new process, and kills that process on timeout."
   @spec run(function, timeout) :: result
   def run(function, timeout) do
     {pid, _} = evaluation = start(function)
@@ -17,13 +17,13 @@ defmodule Netsplit.Drill.Evaluation do
     end
   end
 
-  @doc "The process runs `afterwards` once it has answered."
+  @doc "Spawns a process that sends the function's result to the caller, then runs `afterwards`."
   @spec start(function, function) :: t
   def start(function, afterwards \\ fn -> :ok end) do
     caller = self()
 
     spawn_monitor(fn ->
-      # Keeps it from being taken for a process of the user's module that it runs.
+      # Set the initial call, so that this process is not attributed to the user's module it runs.
       Process.put(:"$initial_call", {__MODULE__, :start, 2})
       send(caller, {self(), result(function)})
       afterwards.()

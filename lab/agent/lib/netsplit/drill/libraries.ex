@@ -1,7 +1,7 @@
 defmodule Netsplit.Drill.Libraries do
   @moduledoc """
-  Reads the names, leaders and views that this node has. It reads ETS where it can, because the
-  libraries' own functions may ask other nodes or wait for a process that hangs.
+  Reads this node's registered names, leaders and membership views from clustering libraries.
+  Prefers their ETS tables, because their APIs may call other nodes or block on a hung process.
   """
 
   @compile {:no_warn_undefined, Phoenix.Tracker.State}
@@ -15,7 +15,7 @@ defmodule Netsplit.Drill.Libraries do
 
   @oban_peers [Oban.Peers.Database, Oban.Peers.Postgres, Oban.Peers.Global]
 
-  @doc "What can be read without waiting. `processes` are the local ones, with their modules."
+  @doc "Returns the facts that can be read without blocking. `processes` are this node's."
   @spec read([{pid, module}]) :: [fact]
   def read(processes) do
     Enum.concat([
@@ -29,7 +29,10 @@ defmodule Netsplit.Drill.Libraries do
     ])
   end
 
-  @doc "What only a library's process knows: a description, and a function that asks it."
+  @doc """
+  Returns `{description, function}` for each fact that needs a call to a library's process, and so
+  may block.
+  """
   @spec questions([{pid, module}]) :: [{String.t(), function}]
   def questions(processes) do
     supervisors =
@@ -57,7 +60,7 @@ defmodule Netsplit.Drill.Libraries do
     end
   end
 
-  # A name such as `Mox.Server`, of a dependency that production does not have.
+  # Whether the name belongs to a dev-only or test-only dependency, such as `Mox.Server`.
   defp tooling?(name) when is_atom(name) do
     [namespace | _] = String.split(inspect(name), ".")
 

@@ -1,9 +1,10 @@
 defmodule Netsplit.Drill.Look do
   @moduledoc """
-  Takes what this node sees at one moment, and reports the end of each process that held a name.
+  Polls this node's state, and reports the exit of each holder (a process with a cluster-wide
+  name).
 
-  Whatever may hang is a question, which runs in a process of its own. One that has not answered in
-  time is `unread`, and is not asked again while it runs: it delays one look, not each of them.
+  Each query that may block runs in its own process. If it times out it is listed in `unread`, and
+  is not repeated while it still runs, so it delays only one look.
   """
 
   use GenServer
@@ -12,11 +13,13 @@ defmodule Netsplit.Drill.Look do
 
   @wait 1_000
   @patient_wait 3_000
-  # Longer than the default timeout of a call.
+  # When an unanswered query is killed. Exceeds the default timeout of `GenServer.call/2`.
   @give_up 6_000
   @states_per_module 16
 
-  @doc "With `states?`, a look also reads the state of the user's holders."
+  @doc """
+  Starts the server. With `states?`, each look also reads the state of the user's name holders.
+  """
   @spec start(boolean) :: GenServer.on_start()
   def start(states?), do: GenServer.start(__MODULE__, states?, name: __MODULE__)
 
@@ -41,7 +44,7 @@ defmodule Netsplit.Drill.Look do
           do: {pid, {registry, name}}
 
     Enum.each(Map.keys(new), &Process.monitor/1)
-    # A holder that has started since the first list must not look dead.
+    # List the processes again, or a name holder that started meanwhile would appear dead.
     {processes, modules} = Processes.list(modules)
     holders = Map.merge(state.holders, adopted(new, processes))
 
@@ -77,7 +80,7 @@ defmodule Netsplit.Drill.Look do
 
   @impl true
   def handle_info({:DOWN, _, :process, pid, reason}, state) do
-    # `:noproc` is for a holder that was dead when it was first seen.
+    # `:noproc` means that the process was already dead when it was monitored.
     if is_map_key(state.holders, pid) and reason != :noproc do
       report = %{
         kind: "holder-down",
@@ -123,7 +126,8 @@ defmodule Netsplit.Drill.Look do
     end
   end
 
-  # For each holder, whether it is a library's process that belongs to the user. A leader is elected, not named.
+  # Maps each name holder to whether it runs a library's module but was named or started by the
+  # user. Oban and Ra leaders never count, since they are elected.
   defp adopted(holders, _processes) when holders == %{}, do: %{}
 
   defp adopted(holders, processes) do
@@ -135,7 +139,7 @@ defmodule Netsplit.Drill.Look do
     end)
   end
 
-  # The other node's agent answers in time for the next look.
+  # Returns the last known pid of a remote name, and requests an update for the next look.
   defp whereis({name, node}, remote) do
     tell(node, {:whereis, name, node()})
     remote[{name, node}]

@@ -6,7 +6,7 @@ defmodule Netsplit.Drill.Messages do
 
   @handlers [handle_call: 3, handle_cast: 2, handle_info: 2]
 
-  @doc "`lab/history/versions.ts` describes the fields."
+  @doc "Returns the message-handling clauses. `lab/history/versions.ts` describes the fields."
   @spec clauses(map) :: [map]
   def clauses(_) do
     files =
@@ -19,7 +19,9 @@ defmodule Netsplit.Drill.Messages do
     Cache.fetch("messages.drill", key, fn -> read(files) end)
   end
 
-  @doc "A message without its values, as `{:sold, _, _}`. It is nil for one that has no tag."
+  @doc """
+  Formats a message without its values, such as `{:sold, _, _}`. Returns nil if it has no tag.
+  """
   @spec shape(term) :: String.t() | nil
   def shape(%struct{}), do: "%#{inspect(struct)}{}"
   def shape(message) when is_atom(message), do: inspect(message)
@@ -27,7 +29,8 @@ defmodule Netsplit.Drill.Messages do
   def shape(_other), do: nil
 
   defp read(files) do
-    # A clause with `:file` was quoted elsewhere, as the defaults of `use GenServer` are.
+    # Skip clauses with `:file` metadata: macros generated them, like the defaults of `use
+    # GenServer`.
     all =
       for {module, file} <- files,
           {function, _kind, _meta, clauses} <-
@@ -68,7 +71,8 @@ defmodule Netsplit.Drill.Messages do
 
   defp place(module, line), do: %{Places.module(module) | line: line}
 
-  # The messages that code passes to a function, or binds to a variable. A literal has no line of its own.
+  # Returns `{shape, line}` for each message literal that is passed to a function or bound to a
+  # variable. Literals have no line metadata, so they get the enclosing line.
   defp built({:->, _, [_patterns, body]}, line), do: built(body, line)
   defp built({:<-, meta, [_pattern, value]}, line), do: built(value, meta[:line] || line)
   defp built({:=, meta, [_pattern, value]}, line), do: given([value], meta[:line] || line)

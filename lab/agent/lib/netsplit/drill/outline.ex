@@ -1,12 +1,14 @@
 defmodule Netsplit.Drill.Outline do
   @moduledoc "Reads from a module's debug info what it defines, calls and mentions, with the lines."
 
-  @typedoc "An atom has no line of its own in Elixir, so it gets that of the code around it."
+  @typedoc """
+  A definition, call or atom, with its line. Elixir atoms get the line of the enclosing code.
+  """
   @type fact ::
           {{:def, atom, arity} | {:call, module, atom, arity} | {:atom, atom}, non_neg_integer}
   @type t :: %{source: Path.t(), line: pos_integer, facts: [fact]}
 
-  @doc "The facts are in the order of their lines. Without debug info there are none."
+  @doc "Reads a BEAM file. The facts are sorted by line, and empty without debug info."
   @spec read(Path.t()) :: t
   def read(file) do
     beam = File.read!(file)
@@ -49,14 +51,15 @@ defmodule Netsplit.Drill.Outline do
   def facts({form, meta, arguments}, line) when is_list(arguments),
     do: facts(if(is_atom(form), do: arguments, else: [form | arguments]), meta[:line] || line)
 
-  # A setting, as in Phoenix's `attr :rest, :global`. A name is `{:global, name}`.
+  # Ignore `:global` as an option value, as in Phoenix's `attr :rest, :global`. In a process name
+  # it comes first: `{:global, name}`.
   def facts({key, :global}, line), do: facts(key, line)
   def facts({left, right}, line), do: facts([left, right], line)
   def facts(list, line) when is_list(list), do: Enum.flat_map(list, &facts(&1, line))
   def facts(atom, line) when is_atom(atom), do: [{{:atom, atom}, line}]
   def facts(_leaf, _line), do: []
 
-  # A clause with `:file` was quoted elsewhere, and has the lines of that file.
+  # Skip clauses with `:file` metadata: a macro generated them, and their lines refer to its file.
   defp definition({{name, arity}, _kind, _meta, clauses}) do
     for {meta, _arguments, _guards, body} <- clauses,
         meta[:file] == nil,

@@ -1,12 +1,12 @@
 defmodule Netsplit.Drill.Ownership do
   @moduledoc """
-  Tells whether a process of a library's module is the user's: their code names it or starts it.
-  What a library starts for itself, under a name of its own, is not.
+  Decides whether a process that runs a library's module belongs to the user, meaning that the
+  user's code names or starts it. A library's internal processes do not.
   """
 
   alias Netsplit.Drill.{Evaluation, Places}
 
-  # They start whatever they are given.
+  # These supervisors start any child they are given, so ownership depends on their ancestors.
   @supervisors [
     DynamicSupervisor,
     PartitionSupervisor,
@@ -16,11 +16,14 @@ defmodule Netsplit.Drill.Ownership do
     Horde.ProcessesSupervisor
   ]
 
-  @doc "`name` is as `Netsplit.Drill.Text` prints it. `modules` has each local process."
+  @doc """
+  Whether the user named or started the process. `name` is formatted by `Netsplit.Drill.Text`, and
+  `modules` covers all local processes.
+  """
   @spec own?(pid, String.t(), %{pid => module}) :: boolean
   def own?(pid, name, modules), do: named?(name) or started?(pid, modules)
 
-  @doc "Whether Horde supervises it, or a process above it. The answer is kept in the caller."
+  @doc "Whether a Horde supervisor is among the ancestors. Cached in the process dictionary."
   @spec under_horde?(pid, %{pid => module}) :: boolean
   def under_horde?(pid, modules) do
     with nil <- Process.get({:under_horde, pid}) do
@@ -65,14 +68,15 @@ defmodule Netsplit.Drill.Ownership do
     end
   end
 
-  # A supervisor without a module may be a library's, unless it is the root or the user named it.
+  # Whether to look further up the tree for the owner. A supervisor without a callback module may
+  # belong to a library, unless it is the root or the user named it.
   defp passes_on?(Supervisor.Default, parent, above),
     do: length(above) <= 1 or Places.listed?(parent)
 
   defp passes_on?(module, _parent, _above),
     do: module in [nil, :application_master | @supervisors]
 
-  # A drill's expressions run in no application.
+  # A process outside any application counts as the user's: drill expressions run there.
   defp own_application?(pid) do
     case :application.get_application(pid) do
       {:ok, application} -> application in Netsplit.Node.project().applications

@@ -14,7 +14,8 @@ defmodule Netsplit.Drill.Places do
     {Swarm, :register_name}
   ]
 
-  # For each library, in order of preference: calls that set it up, then any use of a module.
+  # How to find the line that represents each library in the user's code, in order of preference:
+  # a setup call, then any use of one of its modules.
   @landmarks [
     global: [{:global, [:register_name, :re_register_name]}, :global],
     horde: [Horde.DynamicSupervisor, Horde.Registry, Horde.Cluster],
@@ -74,7 +75,10 @@ defmodule Netsplit.Drill.Places do
   @spec listed?(term) :: boolean
   def listed?(name), do: is_map_key(index().children, name)
 
-  @doc "Whether an inspected atom is one of the user's modules, or in one that names processes."
+  @doc """
+  Classifies an inspected atom: `:module` for a user's module, `:name` if it occurs in a module
+  that registers processes, or else nil.
+  """
   @spec word(String.t()) :: :module | :name | nil
   def word(text), do: index().words[text]
 
@@ -123,7 +127,7 @@ defmodule Netsplit.Drill.Places do
         })
       end
 
-    # The application and its supervisors set libraries up; other modules only use them.
+    # Sort supervisors first: they set libraries up, whereas other modules only use them.
     outlines = Enum.sort_by(outlines, &{not supervises?(&1), &1.path, &1.line})
 
     landmarks =
@@ -148,7 +152,8 @@ defmodule Netsplit.Drill.Places do
     }
   end
 
-  # A library's module is that library's name, whoever mentions it.
+  # Builds the table for `classify_atom/1`. A library's module name never counts as a name chosen
+  # by the user, even if the user's code mentions it.
   defp words(outlines) do
     atoms =
       for %{facts: facts} <- outlines,
@@ -214,7 +219,8 @@ defmodule Netsplit.Drill.Places do
     end)
   end
 
-  # Moves a place from the start of the code around an atom to the line that has it.
+  # Debug info gives an atom the line of its enclosing expression. Searches the source from there
+  # for the exact line.
   defp refine(%{path: path, line: line} = place, atom) do
     word = ~r/^[^#]*#{Regex.escape(inspect(atom))}(?!\w|\.[A-Z])/
 

@@ -1,5 +1,7 @@
 defmodule Netsplit.Drill.Processes do
-  @moduledoc "Finds the module of each local process, and the call that it waits in. Sends them nothing."
+  @moduledoc """
+  Finds each local process's module and the call it is blocked in, without messaging it.
+  """
 
   alias Netsplit.Drill.{Evaluation, Places, Text}
 
@@ -29,12 +31,12 @@ defmodule Netsplit.Drill.Processes do
 
   @serving ~w(loop handle_msg try_dispatch try_handle_call try_handle_cast try_handle_info try_handle_continue)a
 
-  # In words. A backtrace prints every term on the stack.
+  # Larger processes get no backtrace, since it prints every term on the stack.
   @largest_heap 500_000
 
   @doc """
-  Lists the local processes with their modules. Also returns those whose module will not change, to
-  be passed in the next time.
+  Returns `{processes, cache}`: the local processes with their modules, and a cache of the settled
+  entries to pass as `known` next time.
   """
   @spec list(%{pid => module}) :: {[{pid, module}], %{pid => module}}
   def list(known) do
@@ -47,7 +49,8 @@ defmodule Netsplit.Drill.Processes do
      for({pid, module, true} <- processes, into: %{}, do: {pid, module})}
   end
 
-  # A process that has not run yet has not recorded its initial call.
+  # Returns `{module, final?}`. The result is final only for a waiting process: one that has not
+  # run yet has not recorded its initial call.
   defp identify(pid) do
     with [status: status, initial_call: spawned, dictionary: dictionary] <-
            Process.info(pid, [:status, :initial_call, :dictionary]) do
@@ -57,8 +60,9 @@ defmodule Netsplit.Drill.Processes do
     end
   end
 
-  # A GenServer may overwrite its initial call, as a label. Its loop keeps the callback module on the
-  # stack: by itself, or in a record since OTP 26. An Agent is known by its initial call.
+  # Finds the callback module of a GenServer that overwrote its initial call as a label. The
+  # server loop keeps the module on the stack, since OTP 26 inside a record. Agents are skipped:
+  # their initial call identifies them.
   defp callback_module(pid, {module, function, _})
        when module != :supervisor and function != :init do
     with [current_stacktrace: stack, total_heap_size: heap] when heap <= @largest_heap <-
@@ -88,7 +92,10 @@ defmodule Netsplit.Drill.Processes do
     ArgumentError -> []
   end
 
-  @doc "A `:server` answers `:sys.get_state/2` with a state of the user's. Other processes may crash on it."
+  @doc """
+  Classifies a process. Only a `:server` returns user state from `:sys.get_state/2`. Other
+  processes may crash on that request.
+  """
   @spec behaviour(pid) :: :server | :supervisor | nil
   def behaviour(pid) do
     with [dictionary: dictionary, current_stacktrace: stack] <-
@@ -124,9 +131,9 @@ defmodule Netsplit.Drill.Processes do
   defp spawned_module(_pid, {module, _, _}), do: module
 
   @doc """
-  Describes the user's processes, the `holders`, and the servers of watched libraries.
-  A holder maps to `true` if it is the user's although its module is not.
-  `whereis` finds a process that is registered on another node.
+  Describes the user's processes, the name holders, and the servers of watched libraries.
+  `holders` maps a pid to `true` if it belongs to the user despite running a library's module.
+  `whereis` resolves a name on another node.
   """
   @spec describe([{pid, module}], %{pid => boolean}, ({atom, node} -> pid | nil)) :: map
   def describe(processes, holders, whereis) do
@@ -145,8 +152,8 @@ defmodule Netsplit.Drill.Processes do
     end
   end
 
-  # As in `use GenServer, restart: :temporary`. A `child_spec/1` of its own may need another argument.
-  # That is the user's code, so it runs once, and not in the process that looks.
+  # Whether the child spec has `restart: :temporary`. A custom `child_spec/1` is user code and may
+  # fail on `[]`, so it runs in a separate process and the result is cached.
   defp temporary?(module) do
     with true <- Places.own?(module), nil <- Process.get({:temporary, module}) do
       result = Evaluation.run(fn -> module.child_spec([]) end, 500)
@@ -164,7 +171,7 @@ defmodule Netsplit.Drill.Processes do
          true <- calling?(top),
          {_, trace} <-
            Process.info(pid, if(heap > @largest_heap, do: :reductions, else: :backtrace)) do
-      # The reference of the call is on the stack, and nothing else shows it.
+      # Identify the pending call by its reference, which only the backtrace exposes.
       trace = to_string(trace)
       references = Regex.scan(~r/#Ref<[\d.]+>/, trace)
       id = Text.digest(if references == [], do: trace, else: references)
@@ -179,7 +186,8 @@ defmodule Netsplit.Drill.Processes do
     end
   end
 
-  # A call monitors its callee. Among several monitors, it is the one that the call's frames name.
+  # A call monitors its callee. With several monitors, pick the one mentioned in the top stack
+  # frames.
   defp callee(monitors, trace, whereis) do
     frames = trace |> String.split("Return addr", parts: 3) |> Enum.take(2) |> Enum.join()
 

@@ -2,8 +2,9 @@ defmodule Netsplit.Drill.Program do
   @moduledoc """
   Compiles and runs the expressions of a drill.
 
-  They become one function, which runs the setup and returns the others as closures, so that they
-  see its variables. With a setup, nothing else runs on a node before it has those closures.
+  They are compiled into one function, which runs the setup and returns the other expressions as
+  closures over its variables. If there is a setup, a node can run no expression until it has
+  received those closures.
   """
 
   alias Netsplit.Drill.{Clock, Elements, Evaluation, Outline, Places, Script, Text}
@@ -15,7 +16,10 @@ defmodule Netsplit.Drill.Program do
   @observe_timeout 10_000
   @refusals [:error, :timeout, :aborted, :badrpc]
 
-  @doc "Returns the targets and the invariants. Raises if an expression cannot run."
+  @doc """
+  Compiles the drill. Returns its invariants and targets (the location of the user function that
+  each expression calls). Raises if an expression cannot run.
+  """
   @spec compile(map) :: map
   def compile(program) do
     invariants = Enum.with_index(program[:invariants] || [], &Map.put(&1, :key, &2))
@@ -109,7 +113,7 @@ defmodule Netsplit.Drill.Program do
   defp at(path, line) when line in [nil, 0], do: "#{path}: "
   defp at(path, line), do: "#{path}:#{line}: "
 
-  # The expanded code of each part, and of the helper functions of its file.
+  # Returns the macro-expanded AST of each drill expression, and of the file's helper functions.
   defp expanded(beam) do
     definitions = (Outline.elixir(beam) || %{})[:definitions] || []
 
@@ -144,7 +148,8 @@ defmodule Netsplit.Drill.Program do
   defp own?({:atom, atom}),
     do: Places.own?(atom) or (Places.listed?(atom) and not Code.ensure_loaded?(atom))
 
-  # A misspelt function, also in a helper, is refused at its own line rather than found by `on`.
+  # Rejects calls to undefined functions up front, at their own line, instead of letting them fail
+  # inside `on`. Follows helper functions.
   defp check_script(code, helpers, source) do
     for {{:call, module, name, arity}, line} <- Outline.facts(code, source.place.line),
         do: check({module, name, arity}, put_in(source.place.line, line))
@@ -195,7 +200,7 @@ defmodule Netsplit.Drill.Program do
   @spec setup() :: String.t()
   def setup do
     live_on = fn ->
-      # The end of one linked process must not end the others.
+      # Trap exits, so that one linked process's exit does not kill the others.
       Process.flag(:trap_exit, true)
       Process.sleep(:infinity)
     end
@@ -211,12 +216,13 @@ defmodule Netsplit.Drill.Program do
     end
   end
 
-  @doc "Takes what `setup/0` returned on any node."
+  @doc "Installs the closures that `setup/0` returned, on this node or another."
   @spec bind(String.t()) :: nil
   def bind(encoded) do
     {code, version, closures} = :erlang.binary_to_term(Base.decode64!(encoded))
 
-    # A closure runs only with the code that made it, and a macro may expand differently on each node.
+    # Load the setup node's module: a closure needs the exact code that created it, and macros may
+    # expand differently on each node.
     if :beam_lib.md5(code) != {:ok, {@module, apply(@module, :module_info, [:md5])}},
       do: load(code)
 
@@ -225,7 +231,8 @@ defmodule Netsplit.Drill.Program do
     nil
   end
 
-  # In a deploy, each node has the structs and macros of its own version, and only the setup's variables.
+  # Recompiles the expressions during a deploy, so that they use this version's structs and
+  # macros. Only the setup's variables are carried over.
   defp rebuild(variables) do
     {prelude, parts, names} = :persistent_term.get(__MODULE__).source
     {{:setup, setup}, others} = List.keytake(parts, :setup, 0)
@@ -248,7 +255,9 @@ defmodule Netsplit.Drill.Program do
     :persistent_term.put(@closures, apply(@rebuilt, :__drill__, []))
   end
 
-  @doc "The invariants that also hold during a fault, as questions of a look."
+  @doc """
+  Returns a query for each invariant that must hold even during a fault, to run in each look.
+  """
   @spec questions() :: [{String.t(), function}]
   def questions do
     for %{kind: kind, name: name, key: key} <- :persistent_term.get(__MODULE__).invariants,
@@ -264,14 +273,15 @@ defmodule Netsplit.Drill.Program do
 
   defp facts(kind, _name, value) when kind == "always" or value in [nil, false], do: []
 
-  # `{:error, :no_quorum}` and `:follower` are truthy, and would make every node a leader.
+  # Reject other values: `{:error, :no_quorum}` and `:follower` are truthy, and would make every
+  # node a leader.
   defp facts(_kind, name, value) do
     [{:unread, "the invariant #{inspect(name)}: it returned #{answer(value)}, not true or false"}]
   end
 
   @doc """
-  Evaluates `observe` and each `eventually`. An observed value comes with its elements, unless its
-  digest is `known`.
+  Evaluates `observe` and each `eventually`. Includes the observed value's elements for diffing,
+  unless its digest is in `known`.
   """
   @spec read([String.t()]) :: map
   def read(known) do

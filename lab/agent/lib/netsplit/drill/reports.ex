@@ -1,20 +1,22 @@
 defmodule Netsplit.Drill.Reports do
   @moduledoc """
-  Sends what OTP logs about crashes, supervisors, applications and Mnesia.
+  Forwards OTP's log reports about crashes, supervisors, applications and Mnesia to the CLI.
 
-  A primary filter sees each event before Logger drops SASL reports. It runs in the process that
-  logs, so it only passes the event on: a slower restart would change what a supervisor does.
+  A primary filter sees each event before Logger drops SASL reports. The filter runs in the
+  logging process, so it only forwards the event: slowing restarts would change how supervisors
+  behave.
   """
 
   use GenServer
 
   alias Netsplit.Drill.{Blame, Messages, Places, Processes, Swallowed, Text}
 
-  # Their reports pass whatever the application sets the level to.
+  # These modules get their own log level, so the application's level cannot suppress their
+  # reports.
   @loggers [:proc_lib, :supervisor, :application_controller]
-  # Reports that differ only in their reason are sent once in this time.
+  # Reports that differ only in their reason are sent at most once per interval.
   @interval 1_000
-  # The cause of a failed boot comes last, after each supervisor above it.
+  # The limit is generous because the cause of a failed boot comes last, after every supervisor.
   @longest_exit 4_000
 
   @spec start() :: :ok
@@ -24,7 +26,9 @@ defmodule Netsplit.Drill.Reports do
     attach()
   end
 
-  @doc "Makes errors reach the filter first. The application may have reconfigured Logger since."
+  @doc """
+  Puts the filter first and enables error logs, in case the application reconfigured Logger.
+  """
   @spec attach() :: :ok
   def attach do
     %{level: level, filters: filters} = :logger.get_primary_config()
@@ -42,7 +46,7 @@ defmodule Netsplit.Drill.Reports do
     :ok
   end
 
-  @doc "How many processes have crashed, and the last of them."
+  @doc "Returns the number of crashes in user code, and the module of the last one."
   @spec crashes() :: {non_neg_integer, String.t()}
   def crashes, do: GenServer.call(__MODULE__, :crashes)
 
@@ -56,7 +60,7 @@ defmodule Netsplit.Drill.Reports do
   def filter(%{level: level, msg: message, meta: meta}, nil) do
     case event(message, meta) do
       nil -> :ok
-      # The CLI must have it before it learns that a boot has failed, or the node ends.
+      # Synchronous, so that the CLI gets the report before the boot fails or the node halts.
       {:exit, _, _} = event -> GenServer.call(__MODULE__, event)
       event -> GenServer.cast(__MODULE__, event)
     end
@@ -67,7 +71,7 @@ defmodule Netsplit.Drill.Reports do
     _, _ -> :ignore
   end
 
-  # The application's handlers get only what its own level lets through.
+  # Whether to drop an event that the application's own log level would have suppressed.
   defp hidden?(level, meta) do
     forced? = match?(%{mfa: {module, _, _}} when module in @loggers, meta)
 
@@ -90,7 +94,8 @@ defmodule Netsplit.Drill.Reports do
   defp event({:report, %{label: {:application_controller, :exit}, report: report}}, _meta),
     do: if(report[:exited] != :stopped, do: {:exit, report[:application], report[:exited]})
 
-  # `DynamicSupervisor` and its copy in Horde have another label than `:supervisor`.
+  # Match on the content, because `DynamicSupervisor` and Horde's copy of it use a different
+  # label.
   defp event({:report, %{report: [{:supervisor, _} | _] = report}}, _meta) do
     case report[:errorContext] do
       context when context in [:shutdown, :start_error] ->
@@ -112,7 +117,8 @@ defmodule Netsplit.Drill.Reports do
   defp event({:report, %{format: ~c"Mnesia" ++ format}}, _meta),
     do: if(:string.find(format, ~c"inconsistent_database") != :nomatch, do: :mnesia)
 
-  # The default `handle_info/2` only logs a message that it has no clause for.
+  # During a deploy, treat an unhandled message as a crash. The default `handle_info/2` only logs
+  # it.
   defp event({:report, %{label: {GenServer, :no_handle_info}, report: report}}, _meta) do
     if Swallowed.watched?(),
       do:
@@ -138,7 +144,7 @@ defmodule Netsplit.Drill.Reports do
   def handle_cast(event, state) do
     {:noreply, report(event, state)}
   catch
-    # A library may log something else under one of these labels.
+    # Ignore malformed events: a library may log a different shape under the same label.
     _, _ -> {:noreply, state}
   end
 
@@ -192,7 +198,7 @@ defmodule Netsplit.Drill.Reports do
 
   defp report(:mnesia, state), do: emit(state, %{kind: "mnesia-inconsistent"})
 
-  # In a deploy, the message or the job that no clause matches.
+  # During a deploy, formats the message or job arguments that matched no clause.
   defp given(reason, [{_, _, [first | _], _} | _])
        when reason == :function_clause or is_struct(reason, FunctionClauseError) do
     value = if is_struct(first, Oban.Job), do: first.args, else: first
@@ -210,7 +216,7 @@ defmodule Netsplit.Drill.Reports do
 
   defp unmatched(_reason, _stack), do: %{}
 
-  # A task exits with its error and the stack of that.
+  # A failed task exits with `{error, stacktrace}`.
   defp unwrap(:exit, {reason, [{_, _, _, location} | _] = stack}, _stack) when is_list(location),
     do:
       {if(match?({_, {_, _, list}} when is_list(list), reason), do: :exit, else: :error), reason,

@@ -2,8 +2,9 @@ defmodule Netsplit.Drill.Script do
   @moduledoc """
   Runs the `steps` of a drill. `lab/drill/script/protocol.ts` describes the requests.
 
-  The script has a VM of its own that is connected to no node, so no fault reaches it and no node
-  sees it. Each step is a command to the CLI, which also carries the closures of `on`.
+  The script runs in its own VM, outside the cluster, so faults do not affect it and nodes cannot
+  see it. Each step is a command to the CLI, which also forwards the closures of `on` to the
+  nodes.
   """
 
   alias Netsplit.Control
@@ -98,7 +99,7 @@ defmodule Netsplit.Drill.Script do
     end
   end
 
-  @doc "Returns the first truthy value of the condition. One that raises or exits is tried again."
+  @doc "Polls the condition and returns its first truthy value. Retries if it raises or exits."
   @spec wait_until(function, term, site) :: term
   def wait_until(condition, options, site) do
     command(:wait_until, %{}, site)
@@ -145,14 +146,17 @@ defmodule Netsplit.Drill.Script do
           {:unmet, ["last attempt: #{text}" | details]}
 
         %{outcome: :invalid} ->
-          # `hd(leaders)` may work later. If it never does, the script is at fault.
+          # Retry errors in the script itself, since `hd(leaders)` may succeed later. Re-raise
+          # them after the deadline.
           if Ending.noted(reason) || now() >= Process.get(@deadline),
             do: :erlang.raise(kind, reason, __STACKTRACE__),
             else: {:unmet, []}
       end
   end
 
-  @doc "Refuses a condition on the user's modules in the script's VM, where no application runs."
+  @doc """
+  Rejects a condition that calls user modules in the script's VM, where no application runs.
+  """
   @spec require_node([module], site) :: nil
   def require_node(modules, site) do
     if :persistent_term.get(__MODULE__, nil) && Enum.any?(modules, &Places.own?/1),
@@ -209,7 +213,7 @@ defmodule Netsplit.Drill.Script do
       refuse(~s(expected milliseconds or a duration such as "30s", got #{inspect(value)}.), site)
   end
 
-  # The CLI ends the script at this event, so a `rescue` cannot turn a wrong step into a pass.
+  # The CLI aborts the script on this event, so a `rescue` cannot hide an invalid step.
   @spec refuse(String.t(), site) :: no_return
   defp refuse(text, site) do
     Control.emit(:script_refused, Ending.invalid(text, site))

@@ -8,12 +8,12 @@ defmodule Netsplit.Drill.State do
   @timeout 200
   @depth 3
   @most_fields 40
-  # In words.
   @largest_heap 500_000
 
   @doc """
-  Leaves out what is no server, is very large, or does not answer in time. A question restarts a
-  server's idle timeout, so one that gave the same answer twice and has not run since is not asked.
+  Reads the state of each process, skipping non-servers, very large heaps and timeouts. Reading
+  resets a server's idle timeout, so the cached state is used if it was the same twice and the
+  server has not run since.
   """
   @spec of([pid]) :: %{pid => fields}
   def of(pids) do
@@ -39,7 +39,7 @@ defmodule Netsplit.Drill.State do
   end
 
   defp read(pid, tables, last) do
-    # Its first state is worth the wait. A server that is always busy must not slow down each look.
+    # Wait longer for the first read only, so that a busy server does not slow down every look.
     state = :sys.get_state(pid, if(last, do: @timeout, else: 8 * @timeout))
     reductions = Process.info(pid, :reductions)
 
@@ -58,7 +58,7 @@ defmodule Netsplit.Drill.State do
     %{fields: fields, idle: last[:fields] == fields && {reductions}}
   end
 
-  @doc "The same for values that differ only in pids, timers, times, nodes and the order of lists."
+  @doc "Hashes a value, ignoring pids, timers, timestamps, node names and list order."
   @spec digest(term) :: String.t()
   def digest(value), do: Integer.to_string(:erlang.phash2(comparable(value), 2 ** 32), 36)
 
@@ -98,7 +98,7 @@ defmodule Netsplit.Drill.State do
   defp comparable(atom) when is_atom(atom),
     do: if(String.contains?("#{atom}", "@"), do: nil, else: atom)
 
-  # A system or monotonic time.
+  # Treat a large integer as a system or monotonic timestamp.
   defp comparable(number) when is_integer(number) and abs(number) > 500_000_000, do: nil
   defp comparable(value) when is_number(value) or is_bitstring(value), do: value
   defp comparable(_opaque), do: nil

@@ -15,7 +15,10 @@ defmodule Netsplit.Drill.Swallowed do
   @spec watched?() :: boolean
   def watched?, do: :persistent_term.get(__MODULE__, false)
 
-  @doc "Telemetry starts with the application, so this is called at each look."
+  @doc """
+  Attaches the handler for failed Oban jobs. Called at each look, because telemetry only starts
+  with the application.
+  """
   @spec attach() :: term
   def attach do
     if watched?() && Process.whereis(:telemetry_handler_table),
@@ -32,7 +35,10 @@ defmodule Netsplit.Drill.Swallowed do
     Reports.failure(:job, Module.concat([meta.worker]), error)
   end
 
-  @doc "Runs on the node that made the call. A module that expects the error has a fallback."
+  @doc """
+  Reports a remote call to an undefined function, on the calling node. Skips it if every calling
+  module mentions that error, and so presumably has a fallback.
+  """
   @spec missing(tuple) :: term
   def missing({module, name, _, _} = frame) do
     key = {__MODULE__, module, name}
@@ -65,7 +71,7 @@ defmodule Netsplit.Drill.Swallowed do
     end
   end
 
-  # The process of a remote call exits with its reply.
+  # Wraps `:erpc.execute_call/4`, which delivers its reply as the exit reason.
   @doc false
   @spec remote_call(atom, list, function) :: term
   def remote_call(_name, [reference, module, name, _] = arguments, original) do

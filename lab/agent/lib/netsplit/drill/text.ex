@@ -13,7 +13,7 @@ defmodule Netsplit.Drill.Text do
     :persistent_term.get(__MODULE__)[name] || hd(String.split(name, "@"))
   end
 
-  @doc "The creation number tells the processes of a restarted node from those before."
+  @doc "Formats a pid with its creation number, which differs after each restart of the node."
   @spec pid(pid) :: String.t()
   def pid(pid) do
     encoded = :erlang.term_to_binary(pid)
@@ -21,7 +21,7 @@ defmodule Netsplit.Drill.Text do
     "#{label(node(pid))}/#{id}.#{serial}.#{Integer.to_string(creation, 36)}"
   end
 
-  @doc "A registered name or a group. Different terms give different texts."
+  @doc "Formats a registered name or group. Distinct terms give distinct strings."
   @spec name(term) :: String.t()
   def name(term) do
     text = IO.iodata_to_binary(print(term, &identity/1))
@@ -49,7 +49,9 @@ defmodule Netsplit.Drill.Text do
 
   def exit_reason(reason), do: shorten(value(reason))
 
-  @doc "Leaves out stack traces, and what differs each time that the same thing fails."
+  @doc """
+  Collapses an error to one line, without stack traces or the ids of pids, references and ports.
+  """
   @spec one_line(String.t(), pos_integer) :: String.t()
   def one_line(text, longest \\ @longest) do
     text

@@ -1,7 +1,8 @@
 defmodule Netsplit.Explore.Arguments do
   @moduledoc """
-  Makes the arguments of a function from its patterns, guards, typespec and parameter names, as
-  Elixir source. One parameter is the key, which says whose process is meant. The others vary with `i`.
+  Generates arguments for a function, as Elixir source, from its patterns, guards, typespec and
+  parameter names. One parameter is the key, which selects the process to address. The others vary
+  with the counter `i`.
   """
 
   alias Netsplit.Drill.Places
@@ -26,14 +27,14 @@ defmodule Netsplit.Explore.Arguments do
   }
 
   @doc """
-  The likeliest lists of arguments first, each with its key. `keys` are the expressions that have
+  Returns `{arguments, key}` candidates, most likely first. `keys` are the expressions that have
   identified a process so far.
   """
   @spec of(mfa, [String.t()]) :: [{[String.t()], String.t() | nil}]
   def of({module, name, arity}, keys) do
     %{heads: heads, attributes: attributes, defaults: defaults} = Modules.get(module)
 
-    # With default arguments, only the longest function has the names and the spec.
+    # With default arguments, only the full arity has the parameter names and the spec.
     {written, positions} = defaults[{name, arity}] || {arity, Enum.to_list(0..(arity - 1)//1)}
     given = fn all -> Enum.map(positions, &Enum.at(all, &1)) end
     types = given.(Enum.find_value(attributes, [], &parameters(&1, {name, written})))
@@ -213,7 +214,7 @@ defmodule Netsplit.Explore.Arguments do
     end
   end
 
-  # `struct/2` also compiles in a version that has other fields.
+  # Emit `struct/2` instead of a literal, so that it compiles in a version with different fields.
   defp filled(module, context) do
     types =
       with {:type, _, :map, [_ | _] = fields} <- definition(module, :t),
@@ -249,7 +250,7 @@ defmodule Netsplit.Explore.Arguments do
     {:type, 0, Map.get(kinds, type, type), []}
   end
 
-  # A key of a known type is first tried as what a start returned.
+  # For the key parameter, first try results of start calls and earlier keys of the same type.
   defp plain(kind, %{key?: true, keys: [_ | _] = keys} = context) do
     fresh = plain(kind, %{context | keys: []})
     Enum.filter(keys, &(&1 =~ "started" or &1 in fresh)) ++ fresh
@@ -297,7 +298,8 @@ defmodule Netsplit.Explore.Arguments do
     for module <- Modules.own(),
         depth == @depth and String.ends_with?(inspect(module), "." <> Macro.camelize(name)),
         exports = Modules.get(module).exports,
-        # A server's struct is its state, and its name is the usual word for its key.
+        # Skip servers: their struct is their state, and a parameter named after one is usually
+        # its key.
         {:__struct__, 0} in exports and {:init, 1} not in exports,
         value <- filled(module, context),
         do: value

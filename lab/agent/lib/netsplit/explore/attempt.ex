@@ -1,7 +1,7 @@
 defmodule Netsplit.Explore.Attempt do
   @moduledoc """
-  Finds whether a call works, and whether it starts, changes, reads or removes something. It is made
-  twice for each of two keys, so that what a timer changes once is not taken for its effect.
+  Tries a call, and classifies it as a start, change, read or removal. The call runs twice for
+  each of two keys, so that a one-off change by a timer is not attributed to it.
   """
 
   alias Netsplit.Explore.{LateEffects, Removal, Results, Trial, World}
@@ -11,7 +11,7 @@ defmodule Netsplit.Explore.Attempt do
     restart: "it restarts a process, which would look like a fault"
   }
 
-  @doc "Repairs the application if the call has damaged it."
+  @doc "Tries and classifies the call, then restores the application if the call damaged it."
   @spec run(World.call(), World.t()) :: {World.call(), World.t()}
   def run(call, world) do
     turns = for i <- 1..2, key <- world.keys, do: {key, i}
@@ -39,7 +39,8 @@ defmodule Netsplit.Explore.Attempt do
   defp judge_removal(call, first, kind, world) do
     {role, outcome} =
       cond do
-        # In a deploy, whether a removal reaches the other version shows only on a key that is read.
+        # In a deploy, treat it as a change: only a key that is read afterwards shows whether the
+        # removal reached the other version.
         world.deploy? and first.ended == 0 -> {:change, first.outcome}
         kind == :keyed -> {:remove, first.outcome}
         :added in call.candidate.does -> {:change, first.outcome}
@@ -95,7 +96,8 @@ defmodule Netsplit.Explore.Attempt do
     end
   end
 
-  # What has met the fence may be the late effect of an earlier call.
+  # The blocked access may be a delayed effect of an earlier call. If so, drop that call and
+  # retry.
   defp blame(call, world) do
     cleared = world |> LateEffects.clear() |> World.renew()
     if cleared.plan == world.plan, do: {call, cleared}, else: run(call, cleared)
@@ -114,7 +116,7 @@ defmodule Netsplit.Explore.Attempt do
     changed =
       Enum.uniq(if key == nil and spawned == 0, do: hd(trials).changed ++ twice, else: twice)
 
-    # A timer that fired in two trials fires again in as long as they all took.
+    # Idle about as long as the trials took, to subtract the changes that periodic timers make.
     idle_ms = trials |> Enum.map(& &1.ms) |> Enum.sum() |> max(80) |> min(2_000)
     if changed == [], do: [], else: changed -- Trial.idle(idle_ms)
   end
@@ -128,7 +130,7 @@ defmodule Netsplit.Explore.Attempt do
       spawned > 0 and List.last(trials).spawned > 0 ->
         :start
 
-      # A heartbeat may change its server while a predicate is asked.
+      # Predicates are reads even if state changed, since a heartbeat may have changed it.
       call.name =~ "?/" and Enum.all?(call.values, &is_boolean/1) ->
         :read
 

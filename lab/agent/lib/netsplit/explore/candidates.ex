@@ -1,5 +1,7 @@
 defmodule Netsplit.Explore.Candidates do
-  @moduledoc "Chooses the public functions that start or call the application's processes. Calls none."
+  @moduledoc """
+  Statically selects the public functions that start or call the application's processes.
+  """
 
   alias Netsplit.Drill.Places
   alias Netsplit.Explore.{Effects, Graph, Modules}
@@ -24,7 +26,7 @@ defmodule Netsplit.Explore.Candidates do
   @undoing ~w(crash stop kill delete remove reset clear drop destroy shutdown leave halt flush purge
               close terminate restart unregister expire evict invalidate empty finish end)
 
-  # Where a node may keep who leads, apart from a server or a table.
+  # Calls that can reveal who the leader is without querying a server or table.
   @identity [
     {:erlang, :node},
     {:erlang, :whereis},
@@ -55,7 +57,10 @@ defmodule Netsplit.Explore.Candidates do
   @stores ~w(:ets :mnesia Memento Cachex ConCache Nebulex)
   @writing ~w(put insert update write dirty_write dirty_update incr mutate cast abcast multicast process_command)
 
-  @doc "Also returns what to tell the user, and in `unknown` the flags' patterns that match nothing."
+  @doc """
+  Returns the candidates and a summary for the user. The summary's `unknown` lists the
+  `--explore-with` and `--explore-without` patterns that match no function.
+  """
   @spec find(options) :: {[t], map}
   def find(%{added: added, removed: removed, changed: changed} = options) do
     public =
@@ -97,7 +102,7 @@ defmodule Netsplit.Explore.Candidates do
      }}
   end
 
-  @doc "Whether one function is a part of the other."
+  @doc "Whether the first function is called by the second, directly or indirectly."
   @spec inside?(t, t) :: boolean
   def inside?(%{mfa: {module, name, _}}, %{mfa: {m, f, _}, reaches: reaches}),
     do: {module, name} != {m, f} and MapSet.member?(reaches, {:call, module, name})
@@ -115,7 +120,7 @@ defmodule Netsplit.Explore.Candidates do
         do: atom
   end
 
-  # The longer form of a function also stands for those with default arguments.
+  # A pattern for the full arity also matches the lower arities that default arguments generate.
   defp matches?({module, name, arity}, pattern) do
     pattern in [
       inspect(module),
@@ -128,7 +133,8 @@ defmodule Netsplit.Explore.Candidates do
       end
   end
 
-  # Only the shortest form is called, since the defaults are right.
+  # Whether default arguments give the function a lower arity. Only the lowest is called, since
+  # the defaults are valid values.
   defp defaulted?({module, name, arity}) do
     %{defaults: defaults, exports: exports} = Modules.get(module)
     full = fn n -> elem(defaults[{name, n}] || {n, []}, 0) end
@@ -143,7 +149,7 @@ defmodule Netsplit.Explore.Candidates do
            Enum.any?(behaviours, &callback?(&1, name, arity)))
   end
 
-  # Default arguments give a callback shorter forms.
+  # Lower arities count too, because default arguments generate them.
   defp callback?(behaviour, name, arity) do
     Enum.any?(callbacks(behaviour), fn {f, n} ->
       f == name and (n == arity or (n > arity and behaviour != Application))
@@ -184,7 +190,8 @@ defmodule Netsplit.Explore.Candidates do
     }
   end
 
-  # A predicate about this node, or any getter of a module that holds an election.
+  # Whether the function may reveal the leader: a predicate about this node, or any getter in a
+  # module that runs an election.
   defp tells_leader?({module, name, 0}, reaches) do
     any? = fn calls, wanted -> Enum.any?(wanted, fn {m, f} -> {:call, m, f} in calls end) end
     elects? = any?.(Enum.concat(Map.values(Modules.get(module).functions)), @electing)
@@ -231,7 +238,8 @@ defmodule Netsplit.Explore.Candidates do
     end
   end
 
-  # Only the processes of other modules call it, with values that they made.
+  # Whether another module's server callbacks call the function and no framework module does. Such
+  # a function expects values that those servers built.
   defp internal?({_, module, _} = function) do
     {servers, web} =
       Modules.once(:callers, fn ->
@@ -283,7 +291,7 @@ defmodule Netsplit.Explore.Candidates do
      :erlang.phash2({seed, name})}
   end
 
-  # What starts processes comes first, a function before its parts, and removals last.
+  # Sort key: functions that start processes first, callers before their callees, removals last.
   defp turn(%{does: does} = candidate, all) do
     callers = callers(candidate, all)
     {:undoes in does, :starts not in does, callers > 0, :creates not in does, callers}

@@ -1,7 +1,7 @@
 defmodule Netsplit.Explore.Effects do
   @moduledoc """
-  Tells why a function is not even tried: it can use a connection or a program that is open already,
-  or control its node. `Netsplit.Fence` stops what would be new.
+  Finds the reason why a function is unsafe to try: it can use an already open connection or port,
+  or control its node. `Netsplit.Fence` blocks only new connections and programs.
   """
 
   alias Netsplit.Explore.Graph

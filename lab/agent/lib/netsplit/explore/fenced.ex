@@ -1,18 +1,23 @@
 defmodule Netsplit.Explore.Fenced do
-  @moduledoc "Tells a rehearsal what meets the fence on any of its nodes."
+  @moduledoc """
+  Detects outside access that the fence blocks on any node while explored calls are tried.
+  """
 
   alias Netsplit.Explore.{Candidates, Trial}
   alias Netsplit.Fence
 
-  # For a timer of up to a second.
+  # Long enough for a one-second timer to fire.
   @linger 1_100
-  # The fence stays open for what follows a call that may pass it.
+  # How long the fence stays open after a permitted call, for its asynchronous effects.
   @gap 300
 
-  @doc "Runs a trial, which fails if it meets the fence. It is open for what `--explore-with` names."
+  @doc """
+  Runs a trial, and fails it if the fence blocks something. The fence is open for functions named
+  by `--explore-with`.
+  """
   @spec trial(Candidates.t(), (() -> Trial.t())) :: Trial.t()
   def trial(%{does: does, name: name}, run) do
-    # The late effect of another call must not find the fence open.
+    # Before opening the fence, wait for the delayed effects of earlier calls.
     earlier = if :added in does and names(:recent) -- names(:quiet) != [], do: linger()
     passes? = :added in does and earlier == nil
     unless :added in does, do: add(:recent, [name])
@@ -24,7 +29,9 @@ defmodule Netsplit.Explore.Fenced do
       else: trial
   end
 
-  @doc "Waits for the late effects of the calls so far. Returns why they are dropped, if they are."
+  @doc """
+  Waits for delayed effects of earlier calls. Describes the access that was blocked, if any.
+  """
   @spec linger() :: String.t() | nil
   def linger do
     Process.sleep(@linger)
@@ -33,7 +40,7 @@ defmodule Netsplit.Explore.Fenced do
     why
   end
 
-  @doc "Learns what the application tries without a call, for which no call is then dropped."
+  @doc "Records the outside access of the idle application, so that no call is blamed for it."
   @spec idle() :: nil
   def idle do
     enter(:idle)
@@ -42,7 +49,9 @@ defmodule Netsplit.Explore.Fenced do
     nil
   end
 
-  @doc "Runs a restart of the application. No call is dropped for what that tries."
+  @doc """
+  Restarts the application with `run`. No call is blamed for outside access during the restart.
+  """
   @spec restart((() -> term)) :: term
   def restart(run) do
     enter(:fenced)
@@ -56,7 +65,8 @@ defmodule Netsplit.Explore.Fenced do
     everywhere(:rehearse, [mode])
   end
 
-  # The functions that were called since the last restart, and those seen to have no late effect.
+  # Returns function names: `:recent` were called since the last restart, and `:quiet` had no
+  # delayed effect.
   defp names(kind), do: Process.get({__MODULE__, kind}, [])
   defp add(kind, more), do: Process.put({__MODULE__, kind}, Enum.uniq(names(kind) ++ more))
 

@@ -1,7 +1,8 @@
 defmodule Netsplit.Explore.Graph do
   @moduledoc """
-  What a function can lead to: through calls, messages, started processes, jobs, the configuration
-  and dependencies. It follows what the code names, and leaves the rest to the fence.
+  Computes what a function can reach through calls, messages, started processes, jobs,
+  configuration and dependencies. Follows only static references. The fence catches the rest at
+  runtime.
   """
 
   alias Netsplit.Drill.Places
@@ -9,15 +10,16 @@ defmodule Netsplit.Explore.Graph do
 
   @type function_name :: {:call, module, atom}
 
-  # They reach only the lab's nodes and its scratch database.
+  # These dependencies are not followed: they reach only the lab's nodes and scratch database.
   @contained ~w(ecto ecto_sql db_connection postgrex oban phoenix phoenix_pubsub phoenix_live_view
                 plug horde delta_crdt syn swarm libcluster ra khepri telemetry tzdata gettext)
 
-  # A library calls these in a module that it is given. What `init/1` opens is new, and so fenced.
+  # Callbacks that a library invokes on a module passed to it. `init/1` is omitted, because the
+  # fence blocks any connection it opens.
   @entries ~w(perform process run apply state_enter)a
   @servers [GenServer, GenStateMachine, GenStage, :gen_server, :gen_statem, :gen_event]
 
-  @doc "The user's functions that it calls directly or in turn, and what those call."
+  @doc "Returns the transitive callees of a function, without looking inside dependencies."
   @spec direct(function_name) :: MapSet.t()
   def direct(function), do: closure([function], &calls/1, MapSet.new())
 
@@ -29,7 +31,7 @@ defmodule Netsplit.Explore.Graph do
       for({:call, _, _} = call <- uses, do: call)
   end
 
-  @doc "All calls and modules. It does not look into a call for which `stop?` holds."
+  @doc "Returns all reachable calls and modules. Does not expand nodes for which `stop?` is true."
   @spec all(function_name, (term -> as_boolean(term))) :: MapSet.t()
   def all(function, stop?) do
     next = fn node ->
@@ -70,7 +72,7 @@ defmodule Netsplit.Explore.Graph do
         for {name, arity} <- exports,
             name in @entries or String.starts_with?("#{name}", "handle_") or
               (arity == 3 and {:callback_mode, 0} in exports),
-            # A dependency's messages are not followed one by one.
+            # The user's handlers are followed per message tag, a dependency's as whole functions.
             not (Places.own?(module) and List.keymember?(clauses, name, 0)),
             do: {:call, module, name}
 
@@ -92,7 +94,7 @@ defmodule Netsplit.Explore.Graph do
   defp follow({:local, name}, module, _atoms),
     do: [{:call, if(Modules.get(module).functions[name], do: module, else: :erlang), name}]
 
-  # With a function's name beside it, a module is an MFA.
+  # Treat a module atom plus the name of one of its exports as an MFA.
   defp follow({:atom, atom}, module, atoms) do
     named = for name <- atoms, exports?(atom, name), do: {:call, atom, name}
     [{:module, atom} | named] ++ if(atom && Places.own?(module), do: own_handlers(atom), else: [])
@@ -103,7 +105,8 @@ defmodule Netsplit.Explore.Graph do
 
   defp follow(use, _module, _atoms), do: [use]
 
-  # A dependency's client is often apart from its server, and is given the server's name.
+  # Assume that a dependency may message any of its servers: its client is often a separate module
+  # that takes the server's name.
   defp receivers(module) do
     if Places.own?(module),
       do: [{:module, module}],
@@ -157,7 +160,7 @@ defmodule Netsplit.Explore.Graph do
       else: []
   end
 
-  # What each key of each application's environment mentions.
+  # Maps `{application, key}` to the atoms and functions in that config value.
   defp configuration do
     Modules.once(:configuration, fn ->
       for path <- Enum.map(:code.get_path(), &to_string/1),

@@ -1,9 +1,11 @@
 defmodule Netsplit.Explore.LateEffects do
-  @moduledoc "Finds the calls that meet the fence some time after they have returned."
+  @moduledoc """
+  Finds calls whose outside access is blocked by the fence only after they have returned.
+  """
 
   alias Netsplit.Explore.{Fenced, World}
 
-  @doc "Drops them from the plan."
+  @doc "Removes the calls with such delayed effects from the plan."
   @spec clear(World.t()) :: World.t()
   def clear(%{plan: plan, cleared: plan} = world), do: world
 

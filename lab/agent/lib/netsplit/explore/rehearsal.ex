@@ -17,14 +17,17 @@ defmodule Netsplit.Explore.Rehearsal do
   @keys 6
   @empty [nil, false, 0, [], %{}]
 
-  @doc "`deploy?` also keeps calls that are refused or internal: any message can cross versions."
+  @doc """
+  Returns the workload and the dropped functions. With `deploy?`, it also keeps internal calls and
+  calls that return errors, since any message can cross versions.
+  """
   @spec run([Candidates.t()], [map], boolean) :: map
   def run(candidates, preferred, deploy?) do
     world = World.new(preferred, deploy?)
     if Netsplit.Fence.needs?(), do: Fenced.idle()
     world = Enum.reduce(candidates, world, &consider/2)
 
-    # A call may need one that came after it.
+    # Retry the dropped candidates: a call may depend on one that was tried after it.
     again =
       if world.plan == [] and not deploy?,
         do: [],
@@ -50,13 +53,14 @@ defmodule Netsplit.Explore.Rehearsal do
     }
   end
 
-  # A cast that changes nothing is no write. Stores and databases are out of sight, and in a deploy any message counts.
+  # Whether the call counts as a write. That needs an observed effect, except for starts, for
+  # stores and databases (not observable), and in a deploy, where any message counts.
   defp wrote?(%{role: role, seen?: seen?, candidate: %{does: does}}, deploy?),
     do:
       role in [:start, :change] and
         (seen? or deploy? or Enum.any?([:starts, :stores, :queries], &(&1 in does)))
 
-  # A removal that was tried before the writes had nothing to remove, and passed for harmless.
+  # Retries calls that had no effect: a removal tried before the writes had nothing to remove.
   defp recheck(%{plan: plan} = world) do
     for {%{seen?: false, offers?: false} = call, index} <- Enum.with_index(plan),
         call.role != :remove and Enum.any?(Enum.drop(plan, index + 1), & &1.seen?),
@@ -81,7 +85,7 @@ defmodule Netsplit.Explore.Rehearsal do
     end
   end
 
-  # A call that found nothing may only have lacked the result of a later one.
+  # Retries calls that found nothing, now that the results of later calls can be their arguments.
   defp improve(%{plan: plan} = world) do
     for {call, index} <- Enum.with_index(plan),
         rank(call) == 1 and call.key != nil and not call.offers?,
@@ -119,7 +123,8 @@ defmodule Netsplit.Explore.Rehearsal do
             call = Map.merge(variant, %{text: text, name: candidate.name, candidate: candidate})
             {call, world} = Attempt.run(call, world)
             kind = with {kind, _why} <- call.outcome, do: kind
-            # Its caller knows the arguments that a part needs.
+            # Give up after one crash if a planned call already calls this function, with valid
+            # arguments.
             over? = rank(call) == 0 or kind == :harmful or (part? and kind == :crashed)
             {if(over?, do: :halt, else: :cont), {better(best, call), world}}
         end
@@ -137,14 +142,15 @@ defmodule Netsplit.Explore.Rehearsal do
   defp promising?(%{key: key, from: from}, %{role: :read, outcome: :ok} = best, known),
     do: key in known and {key, from} != {best.key, best.from}
 
-  # With another kind of key, a start that was refused would only start the same again.
+  # Try a new kind of key only after a failure: a rejected start would just start a duplicate.
   defp promising?(%{key: key}, best, known), do: rank(best) == 3 or key in [best.key | known]
 
   defp better(nil, call), do: call
   defp better(%{role: :read, outcome: :ok} = best, %{spawned: spawned}) when spawned > 0, do: best
   defp better(best, call), do: Enum.min_by([best, call], &rank/1)
 
-  # A cast to a key that does not exist returns `:ok` too.
+  # Lower is better. `:ok` alone is not the best rank, since a cast to a missing key returns it
+  # too.
   defp rank(%{outcome: :ok, role: :read, values: [value | _]}),
     do: if(value in @empty, do: 1, else: 0)
 
@@ -195,7 +201,8 @@ defmodule Netsplit.Explore.Rehearsal do
   defp keep(call, world), do: append(call, world)
 
   defp append(call, world) do
-    # In a drill, the first start that takes a result hides it from the calls below.
+    # Only one consumer of a result can be a start, because it rebinds `started` for the calls
+    # below.
     call =
       if call.offers? and call.from != nil and
            Enum.any?(world.plan, &(&1.offers? and &1.from == call.from)),
@@ -206,7 +213,7 @@ defmodule Netsplit.Explore.Rehearsal do
     %{world | plan: world.plan ++ [call], dropped: Map.delete(world.dropped, call.name)}
   end
 
-  # A call may crash on what a later one has stored, on this node or on the other.
+  # Replays the plan on both nodes, and drops calls that crash on data stored by later calls.
   defp confirm(world) do
     calls = Enum.filter(world.plan, &(&1.role in [:change, :read]))
 

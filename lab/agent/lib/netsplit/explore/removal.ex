@@ -1,20 +1,21 @@
 defmodule Netsplit.Explore.Removal do
   @moduledoc """
-  Tells from its trials whether a call removes something. Among the other calls, a removal would hide
-  a loss.
+  Decides from a call's trials whether it removes something. Mixed in with the other calls, a
+  removal would mask data loss.
   """
 
   alias Netsplit.Explore.Trial
 
   @doc """
-  `trials` are the first call for each of two keys, and then the second. A removal is `:keyed` if it
-  takes only what belongs to its key. A name that suggests one counts only where a repeat does nothing.
+  Classifies a removal, or returns nil. `trials` are the first call for each of two keys, then the
+  repeats. `:keyed` means that only the key's own data is removed. A name like `delete` (`named?`)
+  counts only if repeating the call has no effect.
   """
   @spec of([Trial.t()], keyed?: boolean, named?: boolean) :: :keyed | :shared | :restart | nil
   def of([first | _] = trials, keyed?: keyed?, named?: named?) do
     {firsts, repeats} = Enum.split(trials, 2)
     each? = fn holds? -> length(firsts) == 2 and Enum.all?(firsts, holds?) end
-    # One trial alone may have met a timer.
+    # Normally require both trials, since a timer may have caused the effect in one.
     shows? = fn holds? -> each?.(holds?) or (holds?.(first) and (named? or not keyed?)) end
     scope = fn holds? -> if keyed? and each?.(holds?), do: :keyed, else: :shared end
 
@@ -26,7 +27,7 @@ defmodule Netsplit.Explore.Removal do
       shows?.(& &1.shrank?) -> scope.(& &1.shrank?)
       not named? or first.spawned > 0 -> nil
       lasting?(if keyed?, do: firsts, else: [first, first]) -> scope.(&(&1.changed != []))
-      # Its effect is out of sight, as in a database. A read returns something else.
+      # Assume an unobservable removal, such as in a database: a read would return data.
       first.value in [:ok, true] -> scope.(&(&1.outcome == :ok))
       true -> nil
     end

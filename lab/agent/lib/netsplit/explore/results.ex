@@ -4,10 +4,13 @@ defmodule Netsplit.Explore.Results do
   result it takes.
   """
 
-  @doc "The expressions that may identify what these results stand for: those to try before a made-up key, and after it."
+  @doc """
+  Returns expressions that may identify the entity in these results, as two lists: those to try
+  before a generated key, and those to try after it.
+  """
   @spec keys([term]) :: {[String.t()], [String.t()]}
   def keys([same, same | _]), do: {[], []}
-  # A pid comes last: it does not lead to a process that has moved.
+  # Try a pid last, because it goes stale when the process moves.
   def keys([one, _ | _]) when is_pid(one), do: {[], ["started"]}
 
   def keys([one, _ | _]) when is_map(one),
@@ -16,7 +19,7 @@ defmodule Netsplit.Explore.Results do
   def keys([one, _ | _]) when not is_tuple(one), do: {["started"], []}
   def keys(_values), do: {[], []}
 
-  @doc "Whether each call returned an identifier of its own, as one that stores a new record does."
+  @doc "Whether each result has a distinct id, as when every call stores a new record."
   @spec fresh?([term]) :: boolean
   def fresh?(values) do
     identities = Enum.map(values, &identity/1)

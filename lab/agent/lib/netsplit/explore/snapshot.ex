@@ -31,7 +31,9 @@ defmodule Netsplit.Explore.Snapshot do
     end)
   end
 
-  @doc "This node's part. One process reads them all, because it remembers which servers are idle."
+  @doc """
+  Takes this node's snapshot. Always runs in the same Agent, which caches idle servers' states.
+  """
   @spec local() :: t
   def local do
     Agent.start(fn -> %{modules: %{}, sizes: %{}} end, name: __MODULE__)

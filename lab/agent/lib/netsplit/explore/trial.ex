@@ -1,5 +1,5 @@
 defmodule Netsplit.Explore.Trial do
-  @moduledoc "Makes one call on a throw-away node, and sees what it did to the application on each."
+  @moduledoc "Makes one call on a throw-away node, and observes its effect on all nodes."
 
   alias Netsplit.Drill.{Calls, Evaluation, Text}
   alias Netsplit.Explore.Snapshot
@@ -15,9 +15,9 @@ defmodule Netsplit.Explore.Trial do
         }
 
   @timeout 2_000
-  # For the messages that follow a call.
+  # Time for the messages that a call triggers to be handled.
   @pause 8
-  # For a registry to tell the other node of a new name.
+  # Maximum time for a registry to replicate a new name to the other node.
   @registry 2_000
 
   @spec run(String.t(), keyword, node) :: t
@@ -25,7 +25,7 @@ defmodule Netsplit.Explore.Trial do
     began = System.monotonic_time(:millisecond)
     before = Snapshot.take()
     result = Evaluation.run(fn -> evaluate(text, binding, node) end, @timeout)
-    # Asking a server waits for its mailbox.
+    # This snapshot is a barrier: reading a server's state waits for its queued messages.
     Snapshot.take()
     Process.sleep(@pause)
     now = Snapshot.take()
@@ -43,7 +43,7 @@ defmodule Netsplit.Explore.Trial do
     }
   end
 
-  @doc "What changes in this time without a call."
+  @doc "Returns the state fields that change within `ms` when no call is made."
   @spec idle(timeout) :: [term]
   def idle(ms) do
     before = Snapshot.take()
@@ -57,7 +57,7 @@ defmodule Netsplit.Explore.Trial do
   defp evaluate(text, binding, node),
     do: elem(:erpc.call(node, Code, :eval_string, [text, binding]), 0)
 
-  # Registries that have once stayed apart are not waited for again.
+  # Waits until all nodes see the same names. After one timeout it never waits again.
   defp await_names(%{names: names}, deadline) do
     cond do
       length(Enum.uniq(names)) == 1 or Process.get(:registries_differ) == true ->
@@ -76,7 +76,7 @@ defmodule Netsplit.Explore.Trial do
   defp crash([{caller, {_count, module}} | _], caller), do: module
   defp crash([{_peer, {_count, module}} | _], _caller), do: "#{module} on another node"
 
-  # What moves from one server to another is not removed.
+  # Compares the total size, so that data moved between servers does not count as removed.
   defp shrank?(before, now),
     do: Enum.sum(for {owner, size} <- now, earlier = before[owner], do: size - earlier) < 0
 

@@ -32,7 +32,8 @@ defmodule Netsplit.Explore.Variants do
           do: variant
     end
 
-    # What another change returns may be only a count, so a made-up key comes before that.
+    # Prefer only a creating call's result to a generated key: other changes may just return a
+    # count.
     creator =
       List.first(
         for {call, true} <- sources,

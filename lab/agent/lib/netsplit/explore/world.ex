@@ -1,18 +1,23 @@
 defmodule Netsplit.Explore.World do
-  @moduledoc "The state of a rehearsal: the calls that it has kept so far, and two keys to which they were applied."
+  @moduledoc """
+  The state of a rehearsal (the trial run of the candidate calls): the calls kept so far, and the
+  two keys they were applied to.
+  """
 
   alias Netsplit.Explore.{Candidates, Fenced, Trial}
 
   @typedoc """
-  A candidate with arguments, and what `Netsplit.Explore.Attempt` has found: its `role` and `outcome`,
-  whether an effect was `seen?`, and whether it `offers?` its result to other calls.
+  A candidate with arguments, plus the results of `Netsplit.Explore.Attempt`: `role`, `outcome`,
+  `seen?` (an effect was observed) and `offers?` (other calls may use its result).
   """
   @type call :: map
   @type t :: map
 
   @seconds 45
 
-  @doc "`preferred` are the calls of the other version."
+  @doc """
+  Creates the initial state. In a deploy, `preferred` are the calls chosen for the other version.
+  """
   @spec new([map], boolean) :: t
   def new(preferred, deploy?) do
     %{
@@ -33,7 +38,7 @@ defmodule Netsplit.Explore.World do
   @spec most_processes() :: pos_integer
   def most_processes, do: 240
 
-  @doc "Whether the rehearsal has taken that many times its limit."
+  @doc "Whether the elapsed time exceeds the rehearsal's time limit multiplied by `times`."
   @spec late?(t, pos_integer) :: boolean
   def late?(world, times \\ 1),
     do: System.monotonic_time(:second) > world.began + times * @seconds
@@ -41,13 +46,13 @@ defmodule Netsplit.Explore.World do
   @spec too_late() :: String.t()
   def too_late, do: "the rehearsal's #{@seconds} s were over"
 
-  @doc "Makes the call for a key, with the result that it takes."
+  @doc "Runs the call for one key, with `started` bound to the result it depends on."
   @spec make(call, t, integer, integer, node) :: Trial.t()
   def make(%{text: text, from: from, candidate: candidate}, world, key, i, node) do
     binding = [key: key, i: i, started: world.started[from][key]]
     trial = Fenced.trial(candidate, fn -> Trial.run(text, binding, node) end)
 
-    # What an earlier call changed in another part of the application may still be changing, as after a timer.
+    # Ignore fields that unrelated earlier calls changed: their timers may still be changing them.
     echoes =
       for call <- world.plan,
           not Candidates.related?(candidate, call.candidate),
@@ -57,14 +62,17 @@ defmodule Netsplit.Explore.World do
     %{trial | changed: Enum.reject(trial.changed, &(&1 in echoes))}
   end
 
-  @doc "Keeps what a call returned for each key, if others may take it."
+  @doc "Stores the call's result for each key, if other calls may use it."
   @spec remember(t, call, [term]) :: t
   def remember(world, %{offers?: true, name: name}, values),
     do: put_in(world.started[name], Map.new(Enum.zip(world.keys, values)))
 
   def remember(world, _call, _values), do: world
 
-  @doc "A crash loses state, and enough of them end the application. The CLI restarts it on both nodes."
+  @doc """
+  Has the CLI restart the application on both nodes, then reapplies the plan. Needed because a
+  crash loses state, and repeated crashes stop the application.
+  """
   @spec renew(t) :: t
   def renew(world) do
     Fenced.restart(fn -> Netsplit.Control.pause(:rehearsal_damaged, nil) end)
@@ -82,7 +90,9 @@ defmodule Netsplit.Explore.World do
     |> elem(0)
   end
 
-  @doc "Also returns the first call that has one of the `failures`."
+  @doc """
+  Runs the calls for both keys. Returns the state and the first call with one of the `failures`.
+  """
   @spec replay([call], t, integer, node, [atom]) :: {t, {call, String.t()} | nil}
   def replay(calls, world, i, node, failures \\ [:crashed]) do
     Enum.reduce(calls, {world, nil}, fn call, {world, crash} ->
@@ -92,7 +102,7 @@ defmodule Netsplit.Explore.World do
     end)
   end
 
-  @doc "Also drops the calls that take its result."
+  @doc "Removes a call from the plan, along with the calls that use its result."
   @spec drop(t, call, String.t()) :: t
   def drop(world, %{name: name} = call, why) do
     world = %{world | plan: world.plan -- [call], dropped: Map.put(world.dropped, name, why)}

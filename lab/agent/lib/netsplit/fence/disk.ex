@@ -1,15 +1,18 @@
 defmodule Netsplit.Fence.Disk do
   @moduledoc """
-  The fence at files: a path outside the node's copy is diverted into it when it is first written.
+  The file part of the fence: the first write to a path outside the node's copy of the project
+  diverts that path into the copy.
 
-  From then on the node reads it there too, also after a restart, for which the `journal` lists
-  such paths. The write meets the fence unless a boot, DETS or Mnesia makes it, or made the first.
+  Later reads are diverted too, and the `journal` file preserves this across restarts. The write
+  is reported as blocked, unless a boot, DETS or Mnesia makes it or made the first write to that
+  path.
   """
 
   alias Netsplit.{Fence, Files}
   alias Netsplit.Files.Copy
 
-  # What each function does with its leading arguments. A `:name` is changed, and not its link's target.
+  # How each function accesses its leading path arguments. `:name` and `:read_name` act on a
+  # symlink itself instead of its target.
   @uses %{
     open: [:write],
     write_file: [:write],
@@ -36,7 +39,9 @@ defmodule Netsplit.Fence.Disk do
   @spec functions() :: [atom]
   def functions, do: Map.keys(@uses)
 
-  @doc "The calling process must live as long as the VM."
+  @doc """
+  Creates the table of diverted paths. The caller owns it, so it must live as long as the VM.
+  """
   @spec start(%{writable: [Path.t()], journal: Path.t()}) :: term
   def start(%{writable: writable, journal: journal}) do
     :ets.new(__MODULE__, [:named_table, :public, read_concurrency: true])
@@ -90,12 +95,14 @@ defmodule Netsplit.Fence.Disk do
     expected? = known == [{path, true}] or Fence.starting?() or store?(path)
 
     if expected? or not Fence.passes?(target) do
-      # A folder holds no data, and DETS deletes a file before it creates it.
+      # Do not report these: a new directory holds no data, and DETS deletes a file before
+      # creating it.
       empty? = function == :make_dir or (function == :delete and Copy.stat(copy(path)) == nil)
       unless expected? or empty?, do: Fence.meet(target)
       tap(copy(path), fn _ -> if known != [{path, expected?}], do: note({path, expected?}) end)
     else
-      # What passes the fence needs its folder, which a boot may have created in the copy.
+      # A permitted write needs its real directory, which a boot may have created only in the
+      # copy.
       if diverted?(Path.dirname(path)), do: make_directories(Path.dirname(path))
       :ets.delete(__MODULE__, path)
       nil
@@ -136,7 +143,7 @@ defmodule Netsplit.Fence.Disk do
     Files.layout().tree <> path
   end
 
-  # A folder has its real entries, and the diverted ones as they are in the copy.
+  # Merges a directory's real entries with those that were diverted into the copy.
   defp listed({:ok, names} = result, name, function) do
     {writable, _} = :persistent_term.get(__MODULE__)
 
@@ -158,7 +165,8 @@ defmodule Netsplit.Fence.Disk do
 
   defp listed(error, _name, _function), do: error
 
-  # The absolute path without links, or nil if it is no name of a file.
+  # Returns the absolute path with symlinks resolved (the last only if `follow?`), or nil if
+  # `name` is not a file name.
   defp resolve(name, follow?) do
     with text when is_binary(text) and text != "" <- text(name),
          {:ok, directory} <- :prim_file.get_cwd() do

@@ -1,16 +1,16 @@
 defmodule Netsplit.Fence.Gates do
   @moduledoc """
-  Puts the fence between all code and the VM's primitives for programs, sockets and files.
+  Routes all calls of the VM's primitives for programs, sockets and files through the fence.
 
-  The modules of most primitives hold NIFs and cannot be replaced. So the import table of each
-  module that calls one is pointed here: now if it is loaded, and otherwise when it is. `:erlang` is
-  such a module, which covers `open_port/2` and the loading of code.
+  Most primitives are in NIF modules, which cannot be replaced. So each calling module's import
+  table is redirected here, at installation or when it is loaded. That includes `:erlang`, which
+  covers `open_port/2` and code loading.
   """
 
   alias Netsplit.Fence.{Disk, Network, Programs}
   alias Netsplit.Rewrite
 
-  # In every arity, since those differ between releases of OTP.
+  # Each function is intercepted in arities 1 to 5, because they differ between OTP releases.
   gates = [
     {__MODULE__, :erts_internal, ~w(prepare_loading)a},
     {Programs, :erts_internal, ~w(open_port port_command)a},
@@ -37,7 +37,7 @@ defmodule Netsplit.Fence.Gates do
 
   @spec install() :: :ok
   def install do
-    # The code server runs the gates too, and cannot load a module for itself.
+    # Preload these: the code server runs the hooks too, and cannot load a module while doing so.
     own = [Netsplit.Fence, Disk, Network, Programs, Rewrite, Netsplit.JSON]
     :ok = :code.ensure_modules_loaded(own ++ [:beam_lib, :binary, :sets, :maps, Map, Atom])
     agent = :filename.dirname(:code.which(__MODULE__))

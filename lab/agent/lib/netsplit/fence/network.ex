@@ -1,5 +1,8 @@
 defmodule Netsplit.Fence.Network do
-  @moduledoc "The fence at connections, datagrams and name lookups, in both of OTP's socket backends."
+  @moduledoc """
+  The network part of the fence: connections, datagrams and DNS lookups, in both OTP socket
+  backends.
+  """
 
   alias Netsplit.Fence
 
@@ -12,7 +15,7 @@ defmodule Netsplit.Fence.Network do
       not is_list(text) or text in [~c"localhost", own] or
         match?({:ok, _}, :inet.parse_address(text))
 
-    # A name may stand for this machine, which only its address tells.
+    # Treat the lookup as local: only the resolved address shows whether the name is this machine.
     if known? or Fence.admit("look up #{text}", true) != :refused,
       do: apply(:inet_gethost_native, name, arguments),
       else: {:error, :notfound}
@@ -34,7 +37,7 @@ defmodule Netsplit.Fence.Network do
     end
   end
 
-  @doc "What a connection to this server can be called."
+  @doc "Returns the fence target for each address of the server."
   @spec targets(%{host: String.t(), port: non_neg_integer}) :: [Fence.target()]
   def targets(server),
     do: for(address <- addresses(server), do: "connect to " <> elem(describe(address), 0))
@@ -68,7 +71,7 @@ defmodule Netsplit.Fence.Network do
   defp destinations(:prim_socket, :sendto, [_data, %{} = address | _]), do: [address]
   defp destinations(:prim_socket, :sendmsg, [%{addr: address} | _]), do: [address]
   defp destinations(:prim_inet, :connectx, [addresses | _]), do: List.wrap(addresses)
-  # This is how a connected UDP socket sends.
+  # A connected UDP socket sends with a wildcard address and port 0.
   defp destinations(:prim_inet, :sendto, [{any, 0}, _, _]) when not is_tuple(any), do: []
   defp destinations(:prim_inet, :sendto, [{{0, 0, 0, 0}, 0}, _, _]), do: []
   defp destinations(:prim_inet, :sendto, [{{0, 0, 0, 0, 0, 0, 0, 0}, 0}, _, _]), do: []

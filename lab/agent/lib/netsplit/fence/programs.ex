@@ -1,12 +1,14 @@
 defmodule Netsplit.Fence.Programs do
-  @moduledoc "The fence at `:erlang.open_port/2`, by which every program and driver starts."
+  @moduledoc """
+  The part of the fence at `:erlang.open_port/2`, which starts every program and driver.
+  """
 
   alias Netsplit.Fence
 
-  # They reach nothing, or `Netsplit.Fence.Network` guards their use.
+  # These drivers access nothing outside, or are checked by `Netsplit.Fence.Network`.
   @drivers ~w(tcp_inet udp_inet sctp_inet ram_file_drv)
 
-  @doc "A refusal is the reason that the function of `:erlang` raises."
+  @doc "Checks a port operation. If blocked, returns the error reason for `:erlang` to raise."
   @spec call(:erts_internal, :open_port | :port_command, [term]) :: term
   def call(:erts_internal, :open_port, [name, settings]) do
     case if(harmless?(name), do: :permitted, else: Fence.admit("run #{program(name)}", true)) do
@@ -41,7 +43,7 @@ defmodule Netsplit.Fence.Programs do
   defp harmless?(_name), do: false
 
   defp program({:spawn_executable, file}), do: Netsplit.Files.real(text(file))
-  # The arguments may hold a secret.
+  # Keep only the program name, because the arguments may contain a secret.
   defp program({_, command}), do: Enum.find(String.split(text(command)), &(not (&1 =~ "=")))
   defp program(name), do: text(name)
 

@@ -1,20 +1,20 @@
 defmodule Netsplit.Files.Copy do
   @moduledoc """
-  Copies a file into this VM's tree when it is first used: from the mirror if the layout calls it
-  `lazy`, and the real one if it is outside the `roots`. Paths are real ones.
+  Copies a file into this VM's tree on first use: from the mirror if it is in a `lazy` directory,
+  and from its real location if it is outside the `roots`. Takes real paths.
   """
 
   import Netsplit.Files, only: [layout: 0, real: 1, within?: 2]
 
-  @doc "The calling process must live as long as the VM."
+  @doc "Creates the table of copied paths. The caller owns it, so it must live as long as the VM."
   @spec start() :: term
   def start, do: :ets.new(__MODULE__, [:named_table, :public, read_concurrency: true])
 
-  @doc "Call it when the copies have been removed."
+  @doc "Forgets which paths were copied. Call it after deleting the copies."
   @spec forget() :: true
   def forget, do: :ets.delete_all_objects(__MODULE__)
 
-  # Where a file is that was not copied in advance.
+  # Returns the path to copy from, or nil if the file was copied in advance.
   defp source(path) do
     cond do
       within?(path, layout().lazy) -> layout().mirror <> path
@@ -24,7 +24,7 @@ defmodule Netsplit.Files.Copy do
     end
   end
 
-  # Whether an old version has its own file here, or a directory that is gone since.
+  # Whether the export of an old version has a file at this path, or a since-deleted directory.
   defp exported?(path) do
     case layout()[:exported] && stat(layout().exported <> path) do
       %{type: :directory} -> stat(path) == nil
@@ -47,7 +47,9 @@ defmodule Netsplit.Files.Copy do
     end
   end
 
-  @doc "Notes that an earlier life of the node has fetched a path, and may have removed it since."
+  @doc """
+  Marks a path as copied before the node restarted, so that a deleted file does not reappear.
+  """
   @spec fetched(Path.t()) :: Path.t()
   def fetched(path), do: remember(path, path)
 
@@ -64,7 +66,7 @@ defmodule Netsplit.Files.Copy do
         {:ok, link} = :prim_file.read_link_all(source)
         linked = real(Path.expand(IO.chardata_to_string(link), Path.dirname(path)))
         :prim_file.make_symlink(layout().tree <> linked, target)
-        # This ends a circle of links.
+        # Mark the path first, so that a symlink cycle terminates.
         remember(path, path)
         fetch(linked)
 
@@ -81,7 +83,7 @@ defmodule Netsplit.Files.Copy do
     end
   end
 
-  # Another process may be copying or reading the same file.
+  # Copies through a temporary file, because another process may be copying or reading the target.
   defp copy_file(source, target, stat) do
     partial = "#{target}.#{:erlang.unique_integer([:positive])}"
 
@@ -114,7 +116,7 @@ defmodule Netsplit.Files.Copy do
     length(names) > files or names |> Enum.map(size) |> Enum.sum() > bytes
   end
 
-  @doc "Of the file that the path names, which is not led into the copy."
+  @doc "Stats the path itself, bypassing the redirection into the copy. Returns nil on error."
   @spec stat(Path.t()) :: File.Stat.t() | nil
   def stat(path) do
     case :prim_file.read_link_info(path, time: :posix) do

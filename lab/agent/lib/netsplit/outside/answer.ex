@@ -1,7 +1,9 @@
 defmodule Netsplit.Outside.Answer do
-  @moduledoc "What the answer of a provider says. A response is `{:ok, %{status: _, body: _}}`."
+  @moduledoc """
+  Interprets an external provider's results. An HTTP response is `{:ok, %{status: _, body: _}}`.
+  """
 
-  @doc "Whether nothing was done."
+  @doc "Whether the result is an error, meaning that the call had no effect."
   @spec refusal?(term) :: boolean
   def refusal?({:ok, %{status: status}}) when is_integer(status), do: status >= 400
   def refusal?({:ok, %{status_code: status}}) when is_integer(status), do: status >= 400
@@ -19,11 +21,13 @@ defmodule Netsplit.Outside.Answer do
 
   def empty?(answer), do: answer in [nil, false, [], :error, :not_found, {:error, :not_found}]
 
-  @doc "The ids of what a call made, other than those in `given`, the text of its arguments."
+  @doc """
+  Returns the ids of the objects a call created, except ids in `given`, the text of its arguments.
+  """
   @spec ids(term, String.t()) :: [String.t()]
   def ids(answer, given), do: elem(map_ids(answer, given, []), 1)
 
-  @doc "The answer to another such call: what that made has other ids."
+  @doc "Returns the result with different ids, as a second creating call would get."
   @spec renamed(term, String.t()) :: term
   def renamed(answer, given), do: elem(map_ids(answer, given, []), 0)
 

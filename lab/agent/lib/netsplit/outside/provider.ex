@@ -1,14 +1,16 @@
 defmodule Netsplit.Outside.Provider do
   @moduledoc """
-  What a call of a mock, or a request, would do at the real provider. Only its name tells.
+  Guesses from its name what a mock call or HTTP request would do at the real provider:
 
-  It `:reads` if nothing lasts that anyone would miss or pay for, `:sets` if a repeat changes
-  nothing, and otherwise `:creates`.
+  - `:reads`: has no lasting effect that matters or costs money.
+  - `:sets`: is idempotent.
+  - `:creates`: anything else.
   """
 
   @typedoc """
-  `arguments` is the row of the call; calls that `:sets` with one row count once. `nouns` are what it
-  looks up or creates, and `undoes` the text of its arguments if it takes something back.
+  `arguments` identifies the effect: `:sets` calls with equal `arguments` count once. `nouns` name
+  what the call looks up or creates. `undoes` is the text of its arguments if it cancels
+  something.
   """
   @type meaning :: %{
           kind: :reads | :sets | :creates,
@@ -32,7 +34,7 @@ defmodule Netsplit.Outside.Provider do
   @sends ~w(send deliver notify email mail sms text push publish charge pay refund transfer)
   @creates ~w(create add new issue post submit register open start make place book invite provision
               enroll debit credit withdraw deposit)
-  # What nobody minds having two of.
+  # Creating two of these is harmless.
   @passing ~w(session sessions token tokens url link uuid id embedding embeddings completion
               completions preview quote quotes estimate signature)
   @values ~w(now today time date timestamp enabled flag flags feature variant status state info
@@ -40,7 +42,7 @@ defmodule Netsplit.Outside.Provider do
              distance available availability verification profile user me)
   @documents ~w(label invoice payment card account voucher)
   @undoing ~w(delete remove destroy cancel void refund refunds reverse revoke release)
-  # A file or a value too many is left over, and does no harm.
+  # The target of these verbs is not compared: a leftover file or value is harmless.
   @storing ~w(put upload store save write)
   @prepositions ~w(for by from of with to)
   @formats ~w(json xml php aspx asmx cgi)
@@ -51,14 +53,19 @@ defmodule Netsplit.Outside.Provider do
   def sought?(%{kind: kind, nouns: nouns}, sought),
     do: kind == :creates and Enum.any?(nouns, &(&1 in sought))
 
-  @doc "Whether the name of a function says nothing, so that it is only assumed to create."
+  @doc """
+  Whether the function's name matches no known word, so that `:creates` is only the default.
+  """
   @spec unknown?(atom, [term]) :: boolean
   def unknown?(function, arguments) do
     name = Atom.to_string(function)
     request(String.trim_trailing(name, "!"), arguments) == nil and kind(words(name), nil) == nil
   end
 
-  @doc "`counts` is what a fake has shown: a call leaves nothing, or a repeat of it does."
+  @doc """
+  Classifies a mock call. `counts` overrides the name with a fake's observed behaviour: `:never`
+  if the call has no effect, `:once` if a repeat has none.
+  """
   @spec of_call(module, atom, [term], :never | :once | nil) :: meaning
   def of_call(mock, function, arguments, counts \\ nil) do
     case {by_name(mock, function, arguments), counts} do
@@ -83,7 +90,9 @@ defmodule Netsplit.Outside.Provider do
     end
   end
 
-  @doc "`all` is searched for an idempotency key, and `content` is what the request says."
+  @doc """
+  Classifies an HTTP request. `all` is searched for an idempotency key. `content` is the payload.
+  """
   @spec of_request(String.t(), URI.t(), term, [term]) :: meaning
   def of_request(method, uri, all, content) do
     segments = String.split(uri.path || "", "/", trim: true)
@@ -97,7 +106,8 @@ defmodule Netsplit.Outside.Provider do
         method != "POST" ->
           :sets
 
-        # As in `POST /customers/cus_1`. The secret address of a webhook ends like that too.
+        # An update, such as `POST /customers/cus_1`. Exclude webhook URLs, whose secret looks
+        # like an id.
         id?(last) and String.ends_with?(Enum.at(segments, -2, ""), "s") and not hook?(uri) ->
           :sets
 
@@ -112,7 +122,8 @@ defmodule Netsplit.Outside.Provider do
     meaning(kind, name, words, [uri.path], all, [uri.path | content])
   end
 
-  # As in `messages.json`, `models/x:predict` and `chat.postMessage`.
+  # Extracts the operation from segments such as `messages.json`, `x:predict` and
+  # `chat.postMessage`.
   defp operation(segment) do
     segment |> String.split([":", "."]) |> Enum.reject(&(&1 in @formats)) |> List.last() || ""
   end
@@ -202,7 +213,7 @@ defmodule Netsplit.Outside.Provider do
   defp idempotency_key(tuple) when is_tuple(tuple), do: idempotency_key(Tuple.to_list(tuple))
   defp idempotency_key(_leaf), do: nil
 
-  # An Ecto struct stands for its row, whatever the call has loaded of it.
+  # Prints Ecto structs as `{schema, id}`, so that the text does not depend on what was loaded.
   defp text(terms) do
     terms
     |> Netsplit.Replay.map_structs(&{Map.get(&1, :__struct__), Map.get(&1, :id)})

@@ -1,7 +1,7 @@
 defmodule Netsplit.Race.Covered do
   @moduledoc """
-  Records which of the calls that an edit encloses have run in a transaction, for a raced call.
-  Tests do not count: the SQL sandbox shares one connection between processes and adds savepoints.
+  Records which of the calls that an edit wraps in a transaction actually ran during a race. Tests
+  do not count: the SQL sandbox shares one connection between processes and adds savepoints.
   """
 
   alias Netsplit.Race.Pause
@@ -15,11 +15,11 @@ defmodule Netsplit.Race.Covered do
     result
   end
 
-  @doc "Those of `ids` that have run on this node."
+  @doc "Returns the `ids` whose probes ran on this node."
   @spec among(%{ids: [String.t()]}) :: [String.t()]
   def among(%{ids: ids}), do: Enum.filter(ids, &Pause.get({:covered, &1}))
 
-  # A task or a server that works for the call cannot see the call's transaction.
+  # A task or server that works for the call cannot see its transaction, so it counts unchecked.
   defp enclosed? do
     Process.get(:netsplit_root) == nil or Enum.any?(Pause.get(:repos, []), &in_transaction?/1)
   end

@@ -1,7 +1,7 @@
 defmodule Netsplit.Race.Effects do
   @moduledoc """
-  Makes a step and a row of each mail and each call that changes something at a provider, as
-  `lab/history/effects.ts` describes them, and has Oban insert the jobs that it would run inline.
+  Turns each mail and each mutating provider call into a schedule step and a row of the outcome
+  (see `lab/history/effects.ts`). Also makes Oban insert the jobs that it would run inline.
   """
 
   alias Netsplit.Outside
@@ -10,7 +10,9 @@ defmodule Netsplit.Race.Effects do
 
   @mox [__dispatch__: 4, caller_pids: 0, ok_or_remote: 1, defmock: 2, validate_mock!: 1]
 
-  @doc "Returns the libraries that cannot be followed."
+  @doc """
+  Wraps the mailers, Mox, `Req.Test` and Oban. Returns the libraries that could not be wrapped.
+  """
   @spec watch(map) :: [map]
   def watch(_) do
     libraries = [
@@ -23,7 +25,7 @@ defmodule Netsplit.Race.Effects do
         do: %{module: inspect(module), reason: "its version is not recognised"}
   end
 
-  @doc "The rows of this schedule on all `nodes`, and the calls that nothing answered."
+  @doc "Collects this schedule's effect rows from all `nodes`, and the calls that had no stub."
   @spec collect(%{nodes: [String.t()]}) :: %{rows: [map], unanswered: [String.t()]}
   def collect(%{nodes: nodes}) do
     all = noted(Enum.map(nodes, &String.to_atom/1))
@@ -51,7 +53,7 @@ defmodule Netsplit.Race.Effects do
   defp note(kind, what),
     do: Pause.put_in_run({__MODULE__, Pause.count(__MODULE__, 1)}, {kind, what})
 
-  @doc "Notes that a call has made a request, and returns whether the other call has not."
+  @doc "Whether the other side of the race has not made this request yet. If so, records it."
   @spec first?(Pause.side(), term) :: boolean
   def first?(side, request) do
     hash = :erlang.phash2(request)
@@ -66,7 +68,9 @@ defmodule Netsplit.Race.Effects do
     first?
   end
 
-  @doc "Ends the scenario after this schedule, since the stand-in with this name has no answer."
+  @doc """
+  Records that the named mock or fake had no result. The scenario stops after this schedule.
+  """
   @spec unanswered(String.t()) :: true
   def unanswered(name), do: note(:unanswered, name)
 
@@ -102,7 +106,8 @@ defmodule Netsplit.Race.Effects do
     end)
   end
 
-  # The test has sent its mail once, or to something that only it has, such as a server of its own.
+  # Swaps a real mail adapter for the test adapter. The test already sent the mail once, or sent
+  # it to a server that only existed during the test.
   defp undelivered([mail, config]) do
     if remote?(config[:adapter]),
       do: [mail, Keyword.put(config, :adapter, Swoosh.Adapters.Test)],
@@ -151,7 +156,7 @@ defmodule Netsplit.Race.Effects do
       else: ask.()
   end
 
-  # `plain` makes data of an answer, and `restore` an answer of that.
+  # `plain` converts a result to plain data, and `restore` converts it back.
   defp cross(side, %{meaning: meaning} = crossing, ask, {plain, restore}) do
     through(side, crossing, plain, fn ->
       case Stubs.recorded(side, crossing) do
@@ -161,7 +166,9 @@ defmodule Netsplit.Race.Effects do
     end)
   end
 
-  @doc "Makes a step and a row of a call whose answer `ask` returns."
+  @doc """
+  Runs the provider call `ask`. If it mutates, makes it a schedule step and records its effect.
+  """
   @spec through(:a | :b, Outside.crossing(), (answer -> term), (() -> answer)) :: answer
         when answer: term
   def through(side, %{meaning: meaning} = crossing, plain, ask) do
@@ -176,8 +183,9 @@ defmodule Netsplit.Race.Effects do
     end)
   end
 
-  # A stub finds nothing however often the thing is made. The provider would have found what existed
-  # by then, and the call would not have made it again.
+  # Records a call's effect. A stubbed lookup stays empty even after the object is created,
+  # whereas the real provider would find it and the caller would skip its create. So remember what
+  # existed at each empty lookup, and do not count a second create of it.
   defp took_effect(side, %{kind: :reads, nouns: nouns}, _row, answer) do
     if Answer.empty?(answer),
       do: remember({:sought, side}, {nouns, created(noted([node() | Node.list()]))})
@@ -194,7 +202,7 @@ defmodule Netsplit.Race.Effects do
       Answer.refusal?(answer) or Enum.any?(remembered({:sought, side}), found?) ->
         :ok
 
-      # A call that takes back what it made leaves nothing.
+      # This call cancels something that the same side created, so neither counts.
       made = Enum.find(remembered({:made, side}), undone?) ->
         note(:undone, elem(made, 1))
 
@@ -215,11 +223,11 @@ defmodule Netsplit.Race.Effects do
 
   defp stack, do: elem(Process.info(self(), :current_stacktrace), 1)
 
-  # By side and not by turn, so that a call gets the same id in every schedule.
+  # Side `b` always gets the new ids, whichever runs first, so ids are the same in every schedule.
   defp own(value, :b, %{kind: :creates, arguments: given}), do: Answer.renamed(value, given)
   defp own(value, _side, _meaning), do: value
 
-  @doc "Runs a stub of the setup, which may have no answer."
+  @doc "Calls a stub from the setup, and records if it is missing or no clause matches."
   @spec stubbed(String.t(), (() -> answer)) :: answer when answer: term
   def stubbed(name, ask) do
     ask.()

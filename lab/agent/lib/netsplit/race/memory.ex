@@ -1,7 +1,7 @@
 defmodule Netsplit.Race.Memory do
   @moduledoc """
-  Reads what the processes that worked for a call have kept: their own state, and the servers,
-  ETS tables, caches and persistent terms that they wrote to.
+  Reads the in-memory state left by the processes that worked for a call: their own state, and the
+  servers, ETS tables, caches and persistent terms they wrote to.
   """
 
   alias Netsplit.Race.{Pause, Term}

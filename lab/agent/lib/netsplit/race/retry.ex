@@ -1,18 +1,20 @@
 defmodule Netsplit.Race.Retry do
   @moduledoc """
-  Makes call `b` the retry of call `a`: a request loads its rows again, and a job has its next
-  attempt. In other runs it only notes which calls are jobs.
+  Makes call `b` a retry of call `a`: a request reloads its rows, and a job gets the next attempt
+  number. Outside retry runs, only records which calls are jobs.
   """
 
   alias Netsplit.{Job, Patch, Replay}
   alias Netsplit.Race.Pause
 
-  @doc "An argument of the function that a call names."
+  @doc "Adjusts the job argument of `perform/1` for a retry. Returns other arguments unchanged."
   @spec argument(mfa, term) :: term
   def argument({worker, :perform, 1}, %{__struct__: Oban.Job} = job), do: attempt(worker, job)
   def argument(_function, value), do: value
 
-  @doc "Lets a call name its job through `Oban.Testing.perform_job`, where that can be wrapped."
+  @doc """
+  Wraps `Oban.Testing.perform_job`, if possible, so that jobs run through it are recognised.
+  """
   @spec watch_jobs(map) :: nil
   def watch_jobs(_) do
     if Code.ensure_loaded?(Oban.Testing) and not Patch.wrapped?(Oban.Testing) do
@@ -54,7 +56,7 @@ defmodule Netsplit.Race.Retry do
     end
   end
 
-  @doc "Loads the columns of the Ecto structs in a value of the setup again."
+  @doc "In a retry run, reloads the columns of the Ecto structs in a setup variable."
   @spec reloaded(value) :: value when value: term
   def reloaded(value),
     do: if(Pause.get_in_run(:retry), do: Replay.map_structs(value, &reload/1), else: value)

@@ -44,7 +44,9 @@ defmodule Netsplit.Race.SessionLocks do
     _, _ -> nil
   end
 
-  @doc "Where the locks were taken that this schedule has left in the pools of this node."
+  @doc """
+  Returns the side and stack trace of each lock that this schedule leaked into this node's pools.
+  """
   @spec left() :: [%{side: Pause.side(), stack: [map]}]
   def left do
     for {id, lock} <- Pause.all_in_run(__MODULE__),

@@ -1,9 +1,9 @@
 defmodule Netsplit.Race.Statement do
   @moduledoc """
-  Describes an SQL statement by its verb and its tables. The values in it are left out.
+  Describes an SQL statement by its verb and tables, without its values.
 
-  The text tells what a statement means to do. What a function or a trigger then changes, only the
-  server knows: see `changed/2`.
+  The SQL text does not show writes made by functions or triggers. The server reports those, and
+  `put_changed_tables/2` adds them.
   """
 
   alias Netsplit.Race.Operations
@@ -19,7 +19,7 @@ defmodule Netsplit.Race.Statement do
   | [(),;]
   """
 
-  # In `EXTRACT(day FROM at)`, `at` is no table.
+  # These functions use `FROM` without a table, as in `EXTRACT(day FROM at)`.
   @functions_with_from ~w(extract substring trim overlay)
   @longest_source 2_000
 
@@ -46,7 +46,7 @@ defmodule Netsplit.Race.Statement do
     if unlocks?, do: Map.put(step, :unlocks, true), else: step
   end
 
-  @doc "Adds the text of a read from its `FROM` on, which tells the columns that it filters on."
+  @doc "Adds a read's SQL from `FROM` onwards, which shows the columns it filters on."
   @spec with_source(description, String.t()) :: description when description: map
   def with_source(%{effect: effect} = step, sql) do
     with true <- effect in [:read, :lock],
@@ -60,7 +60,9 @@ defmodule Netsplit.Race.Statement do
     end
   end
 
-  @doc "The description of a statement that has changed rows of these tables, or of unknown ones."
+  @doc """
+  Marks the statement as a write to `tables`. An empty list means that the tables are unknown.
+  """
   @spec changed(description, [String.t()]) :: description when description: map
   def changed(%{effect: :write} = step, tables),
     do: %{step | tables: Enum.uniq(step.tables ++ tables)}

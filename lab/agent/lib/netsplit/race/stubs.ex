@@ -1,13 +1,16 @@
 defmodule Netsplit.Race.Stubs do
   @moduledoc """
-  Where a mock gets its answer on a node: from the recording of a test, or from a stub that the setup
-  made with Mox or `Req.Test`. The stubs of the setup hold for all processes of both nodes.
+  Supplies the results of mocks on a node, from a recorded test or from Mox and `Req.Test` stubs
+  made in the setup. The setup's stubs apply to all processes on both nodes.
   """
 
   alias Netsplit.Outside
   alias Netsplit.Race.{Hooks, Pause}
 
-  @doc "Runs in the process of the setup. `recorded` has the recorded calls, by side."
+  @doc """
+  Shares the setup's pid and each side's recorded results with all nodes. Must run in the setup's
+  process.
+  """
   @spec share(map) :: :ok
   def share(recorded) do
     answers = Map.new(recorded, fn {side, call} -> {side, read(call[:answers])} end)
@@ -29,13 +32,13 @@ defmodule Netsplit.Race.Stubs do
 
   defp shared, do: Pause.get_in_run(__MODULE__, %{setup: nil, answers: %{}})
 
-  @doc "Whether the calls are those of a test."
+  @doc "Whether the raced calls were recorded from tests."
   @spec recorded?() :: boolean
   def recorded?, do: shared().answers != %{}
 
   @doc """
-  The answers that the test gave to these arguments, or else to any, come in their order, and the
-  last one repeats. A call that its test refused borrows those of the other call.
+  Returns the next recorded result for a mock call, preferring results for the same arguments. The
+  last result repeats. A side whose test never reached the mock uses the other side's results.
   """
   @spec recorded(Pause.side(), Outside.crossing()) :: Outside.outcome() | nil
   def recorded(side, %{key: key, arguments: arguments}) do
@@ -66,7 +69,7 @@ defmodule Netsplit.Race.Stubs do
   @spec mox(atom, list, function) :: term
   def mox(:caller_pids, [], original), do: original.() ++ List.wrap(shared().setup)
 
-  # Both nodes have the code of the scenario.
+  # Allow a stub from the other node: both nodes have loaded the scenario's code.
   def mox(:ok_or_remote, _arguments, _original), do: :ok
 
   def mox(:defmock, [mock, options], original) do
@@ -98,7 +101,7 @@ defmodule Netsplit.Race.Stubs do
   defp names?(%{} = map, mock), do: names?(Map.values(map), mock)
   defp names?(_leaf, _mock), do: false
 
-  # The test helper does not run on a node. These are its lines that define a mock or put one in place.
+  # Returns the `defmock` and `put_env` calls in `test_helper.exs`, which does not run on a node.
   defp of_helper do
     with nil <- Pause.get({__MODULE__, :helper}) do
       files = Enum.flat_map(["", "apps/*/"], &Path.wildcard(&1 <> "test/test_helper.exs"))
@@ -116,7 +119,10 @@ defmodule Netsplit.Race.Stubs do
         do: {name, elem(Code.eval_quoted({:__block__, [], aliases ++ [arguments]}), 0)}
   end
 
-  @doc "Wraps `Req.Test.__fetch_plug__/1`. Each node has stubs of its own."
+  @doc """
+  Wraps `Req.Test.__fetch_plug__/1` to fall back to the setup's stubs, which may be on another
+  node.
+  """
   @spec fetch_plug(term, function) :: term
   def fetch_plug(name, original) do
     original.(name)

@@ -11,7 +11,7 @@ defmodule Netsplit.Race.Supervisors do
   # A supervisor that is starting or stopping a child does not reply.
   @timeout 100
 
-  @doc "Moves the past restarts of each supervisor on this node out of its period."
+  @doc "Makes each local supervisor's past restarts too old to count towards its restart limit."
   @spec expire_restarts() :: :ok
   def expire_restarts do
     seen = Pause.get(:reductions, %{})
@@ -34,7 +34,8 @@ defmodule Netsplit.Race.Supervisors do
 
   defp expire(%DynamicSupervisor{} = state), do: %{state | restarts: []}
 
-  # The record of `:supervisor`. Since OTP 28 it also counts the restarts, so the list keeps its length.
+  # Backdates the restarts in the `:supervisor` state record. The list must keep its length,
+  # because OTP 28 also stores a count.
   defp expire(state)
        when elem(state, 0) == :state and is_integer(elem(state, 6)) and is_list(elem(state, 7)),
        do: put_elem(state, 7, Enum.map(elem(state, 7), &(&1 - elem(state, 6) - 1)))

@@ -4,7 +4,7 @@ defmodule Netsplit.Race.Transactions do
   `Repo.transaction` is part of the outer one.
   """
 
-  @doc "Adds `:transaction` to a step that runs in one. It tells those of one process apart."
+  @doc "If the step runs in a transaction, adds that transaction's index within the process."
   @spec add(map, term) :: map
   def add(step, connection) do
     case Enum.find_index(Process.get(__MODULE__, []), &(elem(&1, 1) == connection)) do
@@ -36,8 +36,8 @@ defmodule Netsplit.Race.Transactions do
     do: sql |> binary_slice(0, 20) |> String.upcase(:ascii) |> String.starts_with?(words)
 
   @doc """
-  Rolls back for a waiting process that is about to be killed. The server would do so too, but at a
-  time that nothing reports, and until then a retry would find the locks taken.
+  Rolls back the transactions of a paused process before it is killed. The server would do so at
+  an unknown later time, and until then a retry would find the locks still held.
   """
   @spec abandon(pid) :: :ok
   def abandon(pid) do

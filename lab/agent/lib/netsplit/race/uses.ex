@@ -1,9 +1,9 @@
 defmodule Netsplit.Race.Uses do
   @moduledoc """
-  Finds where a function uses an argument. A step that loads the argument runs before the function,
-  so a failure that it causes has no other line in the user's code.
+  Finds where a function uses an argument. The query that loads an argument runs before the
+  function, so these uses are the only lines in user code to report for it.
 
-  It reads debug info, and follows the argument through variables and into the project's functions.
+  Reads debug info, and follows the argument through variables and into the project's functions.
   """
 
   alias Netsplit.Actions
@@ -12,7 +12,9 @@ defmodule Netsplit.Race.Uses do
   @depth 4
   @getters ~w(get fetch fetch! get_field fetch_field fetch_field! map_get get_attribute get_data)a
 
-  @typedoc "The first use of a field, or with `nil` of the whole argument."
+  @typedoc """
+  The first use of one field of the argument, or of the whole argument if `field` is nil.
+  """
   @type use :: %{field: atom, stack: [map]}
 
   @doc "Runs `load`, which computes the argument of `function` at `index`."
@@ -89,7 +91,8 @@ defmodule Netsplit.Race.Uses do
 
   defp remembered(key, compute), do: Pause.once({__MODULE__, key}, compute)
 
-  # In the order of the source. The head of the function stands in for a use that is out of sight.
+  # Returns the uses in source order. The function head is the fallback for uses that are not
+  # found.
   @spec of(mfa, non_neg_integer) :: [use]
   defp of(function, index), do: of_action(function, @depth) || of_function(function, index)
 
@@ -102,7 +105,7 @@ defmodule Netsplit.Race.Uses do
     end
   end
 
-  # Each change passes its changeset on as a whole, which says nothing.
+  # Keep only uses of fields: every Ash change passes the whole changeset on.
   defp of_reader({{_, _, _} = function, outer}, depth),
     do:
       for(use <- inside(function, [0], depth), use.field, do: %{use | stack: use.stack ++ outer})
@@ -161,7 +164,8 @@ defmodule Netsplit.Race.Uses do
   defp without_caller(%{stack: [_]} = use), do: use
   defp without_caller(use), do: %{use | stack: Enum.drop(use.stack, -1)}
 
-  # A pattern that is matched with the argument uses its keys, and its variables hold parts of it.
+  # Matches a pattern against the argument: its map keys count as used, and its variables are
+  # tracked.
   defp bind(pattern, state) do
     pattern
     |> Macro.prewalker()
@@ -179,7 +183,8 @@ defmodule Netsplit.Race.Uses do
 
   defp variable(_form), do: nil
 
-  # What is looked up by the argument's id is read anew.
+  # Whether an expression derives from the argument. Ids do not count: a lookup by id reads fresh
+  # data.
   defp derived?({{:., _, [value, field]}, _, []}, state),
     do: not (Atom.to_string(field) =~ ~r/(^|_)id$/) and derived?(value, state)
 
@@ -204,7 +209,7 @@ defmodule Netsplit.Race.Uses do
     if derived?(value, state), do: used(state, field, meta), else: state
   end
 
-  # A hook gets the changeset that it is added to.
+  # The first parameter of an Ash hook is the changeset that the hook was added to.
   defp walk({{:., _, [Ash.Changeset, _]}, _, [changeset, {:fn, _, clauses} | _]}, state) do
     Enum.reduce(clauses, walk(changeset, state), fn {:->, _, [head, body]}, state ->
       walk(body, if(derived?(changeset, state), do: bind(Enum.take(head, 1), state), else: state))

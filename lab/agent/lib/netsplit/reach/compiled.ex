@@ -1,7 +1,7 @@
 defmodule Netsplit.Reach.Compiled do
-  @moduledoc "What each function of a compiled module refers to, with its macros expanded."
+  @moduledoc "Lists the references of each function in a compiled module, after macro expansion."
 
-  # A message is a call of whichever server handles it.
+  # Sending a message counts as a dynamic call to the matching callback of any server.
   @handlers %{
     {GenServer, :call} => {:handle_call, 3},
     {GenServer, :multi_call} => {:handle_call, 3},
@@ -62,7 +62,7 @@ defmodule Netsplit.Reach.Compiled do
             name != :__info__,
             do: {name, walk(clauses, [])}
 
-      # Without debug info, each function may call all that the module does.
+      # Without debug info, assume that each function calls everything the module imports.
       {:error, _} ->
         calls = for {m, f, _} <- chunks[:imports], do: {:call, m, f}
         for {name, _} <- chunks[:exports], do: {name, calls}
@@ -121,7 +121,7 @@ defmodule Netsplit.Reach.Compiled do
   defp walk({:op, _, :!, to, message}, acc),
     do: walk([to, message], [{:call, :erlang, :send} | acc])
 
-  # A module in a pattern or a comparison is not called, but a struct is compiled from its module.
+  # A module in a pattern or comparison is not a dependency, unless the pattern is its struct.
   defp walk({:clause, _, patterns, _guards, body}, acc), do: walk(body, structs(patterns, acc))
   defp walk({:match, _, pattern, value}, acc), do: walk(value, structs(pattern, acc))
 

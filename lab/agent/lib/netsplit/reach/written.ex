@@ -9,7 +9,7 @@ defmodule Netsplit.Reach.Written do
   @private ~w(defp defmacrop defguardp)a
   @prose ~w(doc moduledoc typedoc spec type typep opaque callback macrocallback impl dialyzer)a
   @requests ~w(get post put patch delete head options live live_redirect follow_redirect dispatch)a
-  # These go wherever a page leads.
+  # Browser tests can follow links to any route.
   @browsing ~w(visit feature)a
   @forms ~w(submit_form follow_trigger_action)a
 
@@ -153,7 +153,8 @@ defmodule Netsplit.Reach.Written do
 
   defp aliased(full, short), do: {:alias, short || List.last(String.split(full, ".")), full}
 
-  # A request without a path may go to any route. A path in a call of unknown meaning may be one.
+  # Returns `{:request, path, certain?}` entries. A nil path matches any route. A path passed to
+  # an unknown helper is an uncertain request.
   defp requests(name, arguments) do
     paths = Enum.flat_map(arguments, &path/1)
 

@@ -1,7 +1,7 @@
 defmodule Netsplit.Record.Actions do
   @moduledoc """
-  Records an action of Ash as a call. Its changeset holds what changes and validations made of the
-  rows at the time, so what is recorded is how it was built: the replay builds it again.
+  Records an Ash action as a call. A changeset embeds results computed from the rows at the time,
+  so this records its recipe (the calls that built it), and the replay builds it again.
   """
 
   @compile {:no_warn_undefined, Ash.Resource.Info}
@@ -10,7 +10,7 @@ defmodule Netsplit.Record.Actions do
   alias Netsplit.Record.Calls
   alias Netsplit.Replay.Built
 
-  # The outermost action under way, or `:fixture`.
+  # Process dictionary key for the outermost running action, or `:fixture`.
   @inside :netsplit_action
   @recipes :netsplit_recipes
   @subjects [Ash.Changeset, Ash.ActionInput, Ash.Query]
@@ -18,7 +18,8 @@ defmodule Netsplit.Record.Actions do
 
   @spec install() :: :ok
   def install do
-    # As Ash advises for tests. An action with a timeout would otherwise write in a Task.
+    # Disable async, as Ash advises for tests. An action with a timeout would otherwise write in a
+    # Task.
     Application.put_env(:ash, :disable_async?, true)
     Actions.install(__MODULE__, [Ash, Ash.Seed, Ash.Generator | @subjects])
   end
@@ -68,7 +69,7 @@ defmodule Netsplit.Record.Actions do
     end
   end
 
-  # The batches of a bulk action would run in Tasks.
+  # Removes `:max_concurrency`, which would run a bulk action's batches in Tasks.
   defp in_this_process(args) do
     List.update_at(args, -1, fn last ->
       if Keyword.keyword?(last), do: Keyword.delete(last, :max_concurrency), else: last
@@ -82,7 +83,8 @@ defmodule Netsplit.Record.Actions do
     result
   end
 
-  # What a change or a validation reads and writes here belongs to the call that runs the changeset.
+  # Queries made by changes and validations while the changeset is built are attributed to the
+  # later call that runs it.
   defp build({resource, name} = action, {built, begun}, body) do
     runner = with :action <- Ash.Resource.Info.action(resource, name).type, do: :run_action
     call = %Built{module: Ash, function: runner, arguments: [built]}
@@ -92,7 +94,7 @@ defmodule Netsplit.Record.Actions do
         Calls.take_over(begun)
         result = body.()
 
-        # A form does not run an invalid changeset.
+        # A form never runs an invalid changeset, so the call ends here, as an error.
         if match?(%{valid?: false}, result) and submitting?() do
           remember(result, {built, nil})
           {:error, result}
@@ -118,7 +120,9 @@ defmodule Netsplit.Record.Actions do
     end)
   end
 
-  @doc "How a changeset, an input or a query was built in this process, or else the term itself."
+  @doc """
+  Returns the calls that built a changeset, input or query in this process, or else the term.
+  """
   @spec built(term) :: term
   def built(term), do: elem(recalled(term) || {term, nil}, 0)
 
@@ -131,7 +135,8 @@ defmodule Netsplit.Record.Actions do
   defp recalled(%struct{} = subject) when struct in @subjects do
     case List.keyfind(Map.get(Process.get(@recipes, %{}), struct, []), subject, 0) do
       {_, recipe} -> recipe
-      # A query holds nothing that was read.
+      # A query without a recipe can be used as is, since it contains no data read from the
+      # database.
       nil -> if struct == Ash.Query, do: {subject, nil}
     end
   end
@@ -146,7 +151,7 @@ defmodule Netsplit.Record.Actions do
 
   defp remember(_result, _recipe), do: nil
 
-  # Without what code interfaces and forms add to no effect, so that a race file reads as written by hand.
+  # Removes redundant arguments added by code interfaces and forms, to keep race files readable.
   defp plain(%Built{module: module, function: name, arguments: [first | rest]} = built) do
     cond do
       Actions.role(module, name) == :edits ->
@@ -170,7 +175,7 @@ defmodule Netsplit.Record.Actions do
     end
   end
 
-  # A form names each of its parameters.
+  # A form lists all its parameters in `:skip_unknown_inputs`. Abbreviate that to `[:*]`.
   defp short({:skip_unknown_inputs, [_ | _] = keys} = option, [_action, %{} = params, _options]),
     do: if(Map.keys(params) -- keys == [], do: {:skip_unknown_inputs, [:*]}, else: option)
 

@@ -1,15 +1,16 @@
 defmodule Netsplit.Record.Answers do
   @moduledoc """
-  Records what mocks, stubs and fakes answer to a call, in the call's own process or in one that works for it.
+  Records the results of mocks, stubs and fakes during a call, including in its tasks and servers.
 
-  A task may ask after the call has returned, so the answers are not in the log. They are appended
-  to two files in `data/`: `ID.answers` has the terms, and `ID.stubs` their source, as lines of JSON.
+  A task may use a mock after the call has been logged, so the results are appended to separate
+  files in `data/`: `ID.answers` has the terms, and `ID.stubs` their source, as JSON lines.
   """
 
   alias Netsplit.Outside
   alias Netsplit.Record.{Arguments, Log, Requests}
 
-  # A clock may be asked thousands of times.
+  # Limits the results per call and mock function: a mocked clock may be called thousands of
+  # times.
   @most 50
 
   @spec init() :: :ok
@@ -18,7 +19,10 @@ defmodule Netsplit.Record.Answers do
     :ok
   end
 
-  @doc "Makes `id` the call that this process runs, and returns the one before. Its request gets the answers too."
+  @doc """
+  Makes `id` this process's current call, and returns the previous id. Results are also recorded
+  for the enclosing request.
+  """
   @spec open(pos_integer | nil) :: pos_integer | nil
   def open(id) do
     [{_, [outer | _], logged}] =
@@ -28,7 +32,10 @@ defmodule Netsplit.Record.Answers do
     outer
   end
 
-  @doc "Lets the tasks of a call go on answering for it. Returns the effects that they have had."
+  @doc """
+  Marks the call as logged, so that its tasks keep recording results for it. Returns their effects
+  so far.
+  """
   @spec logged(pos_integer) :: [map]
   def logged(id) do
     :ets.update_element(__MODULE__, self(), {3, [id, Requests.get(:id)]})
@@ -65,7 +72,8 @@ defmodule Netsplit.Record.Answers do
     end
   end
 
-  # A server names no caller. It gets answers only if it is allowed to, or its test runs alone.
+  # Returns the entries of the processes that this one works for. A server has no `$callers`, so
+  # all entries match: it can only use a mock if it was allowed to, or if its test runs alone.
   defp served do
     callers = Enum.flat_map(Process.get(:"$callers", []), &:ets.lookup(__MODULE__, &1))
 
@@ -107,7 +115,8 @@ defmodule Netsplit.Record.Answers do
       else: Map.put(stub, :isFake, true)
   end
 
-  # A mock of the test helper exists only in memory.
+  # Returns the `Mox.defmock` source for a mock without a BEAM file, such as one from the test
+  # helper.
   defp definition(mock) do
     behaviours = mock.__mock_for__()
     callbacks = Enum.flat_map(behaviours, & &1.behaviour_info(:optional_callbacks))

@@ -47,7 +47,9 @@ defmodule Netsplit.Record.Arguments do
 
   defp row(struct, _repo), do: struct
 
-  @doc "Nil for an action of Ash, whose one argument is the call that runs it."
+  @doc """
+  Returns the call's arity, or nil for an Ash action, which is recorded as one `Built` argument.
+  """
   @spec arity(list) :: arity | nil
   def arity([%Built{module: Ash}]), do: nil
   def arity(args), do: length(args)
@@ -66,7 +68,7 @@ defmodule Netsplit.Record.Arguments do
   def tables(tuple) when is_tuple(tuple), do: tables(Tuple.to_list(tuple))
   def tables(_leaf), do: []
 
-  @doc "Whether the arguments mean the same on another node: no process, port or table."
+  @doc "Whether the term is valid on another node: it contains no pid, port or reference."
   @spec portable?(term) :: boolean
   def portable?(args), do: not Enum.any?(leaves(args, []), &(is_pid(&1) or opaque?(&1)))
 
@@ -78,7 +80,7 @@ defmodule Netsplit.Record.Arguments do
     for fun <- leaves(term, []), is_function(fun), Function.info(fun)[:type] == :local, do: fun
   end
 
-  @doc "Any of them may name a module."
+  @doc "Returns the distinct atoms in a term, to search them for module names."
   @spec atoms(term) :: [atom]
   def atoms(term), do: for(leaf <- leaves(term, []), is_atom(leaf), uniq: true, do: leaf)
 
@@ -102,8 +104,8 @@ defmodule Netsplit.Record.Arguments do
   defp leaves(leaf, acc), do: [leaf | acc]
 
   @doc """
-  The items of a list as Elixir source, or nil if one of them cannot be written down. A time is
-  `\\0KIND TEXT\\0`, which the CLI writes relative to the recording.
+  Prints a list's items as Elixir source, or returns nil if one is unprintable or the text is too
+  long. A time becomes `\\0KIND TEXT\\0`, which the CLI rewrites relative to the recording time.
   """
   @spec source(list) :: String.t() | nil
   def source(list) do
@@ -152,7 +154,7 @@ defmodule Netsplit.Record.Arguments do
     if Function.info(fun, :type) == {:type, :external}, do: inspect(fun), else: throw(:no_source)
   end
 
-  # The parameters of a form or a request.
+  # Dates and times also occur as strings, in form and request parameters.
   defp code(<<date::binary-10, _::binary>> = text) when byte_size(text) < 28 do
     valid? = text =~ @time and match?({:ok, _}, Date.from_iso8601(date))
     if valid?, do: "\0text #{text}\0", else: inspect(text, @inspect)

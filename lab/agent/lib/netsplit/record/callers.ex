@@ -1,13 +1,14 @@
 defmodule Netsplit.Record.Callers do
   @moduledoc """
-  Finds what the tests call and production does not, or not twice at once. A name anywhere in
-  another module or in the configuration counts as a call, so what is in doubt has a caller. Only
-  a `defdelegate` does not: what it leads to is called if the delegate is.
+  Finds recorded functions that production never calls, or never calls concurrently.
+
+  Any mention of the name in another module or in the configuration conservatively counts as a
+  call. The exception is `defdelegate`, whose target is called only if the delegate is.
   """
 
   alias Netsplit.Record.{Log, Modules}
 
-  # A fixed minute, or a nickname such as `@daily`.
+  # Matches a cron expression with a fixed minute, or a nickname such as `@daily`.
   @at_most_hourly ~r/\A(@(?!reboot)|\d+\s)/
 
   @doc """
@@ -73,7 +74,8 @@ defmodule Netsplit.Record.Callers do
     |> without_called()
   end
 
-  # A name is called if one of its uses is no longer among the suspects.
+  # Repeatedly removes names that are used by something outside the set, until only uncalled ones
+  # remain.
   defp without_called(suspects) do
     left = Map.filter(suspects, fn {_, uses} -> Enum.all?(uses, &is_map_key(suspects, &1)) end)
     if left == suspects, do: Map.keys(left), else: without_called(left)
@@ -82,7 +84,7 @@ defmodule Netsplit.Record.Callers do
   defp behaviours(module),
     do: module.module_info(:attributes) |> Keyword.get_values(:behaviour) |> Enum.concat()
 
-  # Returns the modules that have a name among their atoms or literals.
+  # Returns a function from a name to the modules whose atom or literal tables contain it.
   defp namers(_own, []), do: fn _name -> [] end
 
   defp namers(own, names) do
@@ -111,7 +113,8 @@ defmodule Netsplit.Record.Callers do
     end
   end
 
-  # Within a short period, a second job can be inserted while the first still runs.
+  # Whether Oban's `unique` option prevents overlapping jobs. A short period does not: a second
+  # job can be inserted while the first still runs.
   defp unique?(worker) do
     options = function_exported?(worker, :__opts__, 0) && worker.__opts__()[:unique]
 

@@ -1,10 +1,10 @@
 defmodule Netsplit.Record.Calls do
   @moduledoc """
-  What the wrapped functions call. Follows the outermost call of the application in each test, and
-  logs it if it writes or is refused.
+  The hooks of the wrapped functions. Tracks each outermost call from a test into the application,
+  and logs it if it writes or is rejected.
 
-  Calls in servers and tasks are not recorded: a server runs one at a time, so a race between two
-  of its calls could not happen.
+  Calls in servers and tasks are not recorded: a server handles one call at a time, so its calls
+  cannot race with each other.
   """
 
   alias Netsplit.Actions.Results
@@ -76,11 +76,14 @@ defmodule Netsplit.Record.Calls do
   defp connection?(%struct{}), do: struct in @connections
   defp connection?(_), do: false
 
-  @doc "Whether this process runs no call."
+  @doc "Whether this process is outside any recorded call, and recording is not suspended."
   @spec idle?() :: boolean
   def idle?, do: Process.get(@key) == nil
 
-  @doc "A test's own process has no initial call. LiveViews and channels name the test as a caller."
+  @doc """
+  Returns the test that this process belongs to, or nil. A test process has no `$initial_call`,
+  and LiveViews and channels have the test in `$callers`.
+  """
   @spec test_process() :: pid | nil
   def test_process do
     case Process.get(:"$initial_call") do
@@ -90,7 +93,8 @@ defmodule Netsplit.Record.Calls do
     end
   end
 
-  # The application's start/2 and the test helper run once, before any test.
+  # Whether this process runs the application's `start/2` or the test helper, which precede the
+  # tests.
   defp starting? do
     [initial_call: {module, _, _}, registered_name: name] =
       Process.info(self(), [:initial_call, :registered_name])
@@ -159,8 +163,8 @@ defmodule Netsplit.Record.Calls do
     finish(call, refusal(result))
   end
 
-  # It may be a refusal, or the answer of a getter. It matters only after a write, whose Repo
-  # serves if the call has decided on its arguments alone.
+  # Logs a call whose result may be a rejection or just a getter's value, but only after an
+  # earlier write. If the call ran no query, that write's Repo is used.
   defp declined(%{function: {_, name}} = call, reason) do
     with %{repo: repo} <- Process.get(@last_write),
          false <- String.ends_with?(Atom.to_string(name), "?"),
@@ -172,7 +176,7 @@ defmodule Netsplit.Record.Calls do
   defp refusal(result) when elem(result, 0) == :error, do: Results.refusal(result) || "error"
   defp refusal(result), do: Results.refusal(result)
 
-  @doc "Wraps the functions of a Repo. Reading changes nothing, so the state is saved only before a write."
+  @doc "Wraps the functions of a Repo. Takes the snapshot lazily, before the call's first write."
   @spec repo(atom, list, function) :: term
   def repo(name, args, body) do
     with %{state: nil} = call <- Process.get(@key) do
@@ -295,7 +299,9 @@ defmodule Netsplit.Record.Calls do
         else: (_ -> Requests.get(:count) || 0)
       )
 
-  @doc "In production the call only inserts the job. What the job does is a call of its own."
+  @doc """
+  Records an inline Oban job as an insert, as in production. The job's work is a separate call.
+  """
   @spec inline_job(module, (() -> result)) :: result when result: term
   def inline_job(repo, run) do
     case Process.get(@key) do
@@ -341,13 +347,13 @@ defmodule Netsplit.Record.Calls do
 
   defp add_write(%{function: {module, name}} = call, tables) do
     write = Writes.unfinished({module, name, Arguments.arity(call.args)}, tables)
-    # A write that went around the Repo came before the state could be saved.
+    # The state is missing if a write bypassed the Repo, and it is now too late to save it.
     state = call.state || %{skipped: "unreadable-state"}
     writers = Enum.uniq(call.stack ++ call.writers)
     %{call | writes: [write | call.writes], writers: writers, state: state}
   end
 
-  @doc "Runs `body` so that no call starts in it. One that is under way goes on."
+  @doc "Runs `body` without starting new recorded calls. A call in progress is still recorded."
   @spec suspended((() -> result)) :: result when result: term
   def suspended(body), do: if(idle?(), do: unobserved(body), else: body.())
 
@@ -363,7 +369,9 @@ defmodule Netsplit.Record.Calls do
     end
   end
 
-  @doc "Keeps the outermost call out of the log, and returns what it has done, for `take_over/1`."
+  @doc """
+  Keeps the outermost call out of the log, and returns its recording so far for `take_over/1`.
+  """
   @spec hand_over() :: map | nil
   def hand_over do
     case Process.get(@key) do
@@ -372,7 +380,7 @@ defmodule Netsplit.Record.Calls do
     end
   end
 
-  @doc "Makes an earlier call the beginning of the outermost one."
+  @doc "Continues the recording from `hand_over/0` as part of the current outermost call."
   @spec take_over(map | nil) :: term
   def take_over(begun) do
     with %{} <- begun, %{stack: [_]} = call <- Process.get(@key) do
@@ -414,7 +422,8 @@ defmodule Netsplit.Record.Calls do
     Writes.finished(call.writes)
   end
 
-  # The effects of its tasks come last.
+  # Returns the call's effects and transaction events in order, followed by the effects of its
+  # tasks.
   defp timeline(call, earlier) do
     others = for effect <- Answers.logged(call.id), do: Map.put(effect, :after, call.count)
 
@@ -431,7 +440,8 @@ defmodule Netsplit.Record.Calls do
       not Arguments.portable?(all) ->
         %{skipped: "process-argument"}
 
-      # The nodes do not have the version of the module that is wrapped for recording.
+      # A closure from a wrapped module cannot run on the nodes, which lack that version of the
+      # module.
       Enum.any?(Arguments.closures(all), &Netsplit.Patch.wrapped?(module_of(&1))) ->
         %{skipped: "closure-argument"}
 

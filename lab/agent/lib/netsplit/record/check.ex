@@ -12,7 +12,7 @@ defmodule Netsplit.Record.Check do
   @spec init([module]) :: :ok
   def init(callers), do: :persistent_term.put(__MODULE__, MapSet.new(callers))
 
-  @doc "Notes the result of an outermost call, until the next write of this process."
+  @doc "Remembers an outermost call whose queries found nothing, until this process next writes."
   @spec note(map, term) :: term
   def note(%{writers: [], count: count} = call, result) when count > 0 do
     caller = if empty?(result) and Arguments.portable?(call.args), do: caller()
@@ -35,7 +35,7 @@ defmodule Netsplit.Record.Check do
     stack |> Enum.map(&elem(&1, 0)) |> Enum.find(&(&1 in :persistent_term.get(__MODULE__)))
   end
 
-  @doc "The noted call, if its caller's code makes a call of `write` depend on it."
+  @doc "Returns the remembered lookup, if its caller branches on the result to call `write`."
   @spec before({module, atom}) :: map | nil
   def before(write) do
     with %{caller: caller, function: function} = check <- Process.get(@key) do

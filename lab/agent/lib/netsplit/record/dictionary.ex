@@ -3,16 +3,19 @@ defmodule Netsplit.Record.Dictionary do
 
   alias Netsplit.Record.Arguments
 
-  # The runtime, the test and its tools keep their own state there.
+  # Prefixes of keys that belong to the runtime, ExUnit and libraries.
   @foreign ~w($ netsplit rand_seed random_seed logger_ elixir_ ex_unit plug_ phoenix_ oban_ ash_)
   @libraries ~w(Netsplit ExUnit Logger Kernel Code Mix Task DBConnection Ecto Plug Phoenix Mox Req Oban Ash)
   @max_bytes 20_000
 
-  @doc "Without the recorder's entries, which hold earlier calls: each would double the size of the next."
+  @doc """
+  Returns the application's own entries. The recorder's must be excluded: they contain earlier
+  calls, so each call would be twice the size of the last.
+  """
   @spec own() :: [{term, term}]
   def own, do: Enum.reject(Process.get(), &foreign?(elem(&1, 0)))
 
-  @doc "Those of `own/0` that mean the same on another node."
+  @doc "Keeps the entries that are small enough and valid on another node."
   @spec portable([{term, term}]) :: [{term, term}]
   def portable(entries) do
     for {key, value} <- Enum.sort_by(entries, &elem(&1, 0)),
@@ -45,7 +48,7 @@ defmodule Netsplit.Record.Dictionary do
 
   defp named(_key, value), do: value
 
-  @doc "A line of Elixir for each entry that can be written down."
+  @doc "Returns Elixir source that restores each printable entry."
   @spec source([{term, term}]) :: String.t()
   def source(entries), do: Enum.map_join(entries, &line/1)
 

@@ -1,8 +1,8 @@
 defmodule Netsplit.Record.Fakes do
   @moduledoc """
-  Records hand-written fakes as `Netsplit.Record.Outside` records mocks. A fake is a module that
-  only the tests have or name, and that the application is given: in its environment, an argument
-  or the process dictionary. It is wrapped when a call first gets it.
+  Records hand-written fakes, as `Netsplit.Record.Outside` records mocks. A fake is a test-only
+  module that is passed to the application through its environment, an argument or the process
+  dictionary. It is wrapped the first time a call receives it.
   """
 
   alias Netsplit.{Outside, Patch, Replay}
@@ -22,15 +22,15 @@ defmodule Netsplit.Record.Fakes do
     for module <- support, do: put({:candidate, module}, {:support, nil})
     for %{module: module} <- own, do: put({:candidate, module}, {:own, nil})
     :persistent_term.put(__MODULE__, own)
-    # The configuration of these was read at compile time.
+    # The application calls a test support module directly if compile-time config selected it.
     choose(for(%{imports: all} <- own, {module, _, _} <- all, do: module), [:support])
   end
 
-  @doc "Notes a module of a test file, and where its code is stored."
+  @doc "Registers a module from a test file as a possible fake. `file` is its saved BEAM file."
   @spec offer(module, Path.t()) :: true
   def offer(module, file), do: put({:candidate, module}, {:script, String.to_charlist(file)})
 
-  @doc "Wraps the fakes in the application environment, and in what a call is given."
+  @doc "Wraps the fakes found in the application environment and in `given`, the call's inputs."
   @spec select(term) :: :ok
   def select(given) do
     settings = :ets.select(:ac_tab, [{{{:env, :_, :_}, :"$1"}, [], [:"$1"]}])
@@ -63,7 +63,7 @@ defmodule Netsplit.Record.Fakes do
       put({:fake, module}, true)
     end
   rescue
-    # It has no debug info, and runs on the nodes as it is.
+    # A module without debug info cannot be wrapped, and runs unchanged on the nodes.
     _ -> :ok
   after
     :ets.delete(__MODULE__, {:candidate, module})
@@ -72,7 +72,10 @@ defmodule Netsplit.Record.Fakes do
   @spec fake?(atom) :: boolean
   def fake?(name), do: get({:fake, name}) == true
 
-  @doc "A pid beside a fake, such as its Agent or the test, is for the fake alone, which a replay does not run."
+  @doc """
+  Replaces pids and references in a term that mentions a fake. They are assumed to be for the fake
+  (its Agent, or the test), which a replay does not run.
+  """
   @spec without_pids(term) :: term
   def without_pids(term) do
     if Arguments.portable?(term) or not Enum.any?(Arguments.atoms(term), &fake?/1),
@@ -134,13 +137,15 @@ defmodule Netsplit.Record.Fakes do
 
         answer
     after
-      # It does more than answer, as `transaction(fn -> … end)` does.
+      # A function that runs SQL or takes a callback, like `transaction(fn -> … end)`, cannot be
+      # replayed.
       if Calls.statements() != statements or Enum.any?(arguments, &is_function/1),
         do: put({:runs, key}, true)
     end
   end
 
-  # Where the name says nothing, a function that leaves no trace and returns data is a lookup.
+  # If the name is inconclusive, treat a function that returns data without side effects as a
+  # lookup.
   defp counts(%{acts?: false, only_ok?: false}, name, arguments),
     do: if(Provider.unknown?(name, arguments), do: :never)
 
@@ -172,7 +177,7 @@ defmodule Netsplit.Record.Fakes do
 
     options = Keyword.merge(if(counts, do: [counts: counts], else: []), repeats)
     reads? = Provider.of_call(module, name, arguments, counts).kind == :reads
-    # What a lookup found in another test says nothing about these rows.
+    # Lookups get no fallback result: one from another test would not match this test's rows.
     usual = unless reads?, do: get({:usual, key})
     %{options: options, usual: usual, pure?: facts.pure?, replayed?: not (facts.pure? and reads?)}
   end

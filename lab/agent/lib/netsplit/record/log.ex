@@ -55,7 +55,7 @@ defmodule Netsplit.Record.Log do
   @spec called?(module) :: boolean
   def called?(module), do: :ets.member(__MODULE__, {:called, module})
 
-  @doc "The number of an SQL statement. Its text is logged once."
+  @doc "Returns the id of an SQL statement, and logs its text on first use."
   @spec statement(String.t()) :: pos_integer
   def statement(sql) do
     once({:statement, sql}, fn ->

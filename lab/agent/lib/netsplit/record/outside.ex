@@ -1,5 +1,7 @@
 defmodule Netsplit.Record.Outside do
-  @moduledoc "Follows a recorded call to its mail, its mocks and stubs, and the jobs that Oban runs inline."
+  @moduledoc """
+  Records a call's mails, its use of mocks and stubs, and the jobs that Oban runs inline.
+  """
 
   alias Netsplit.Outside
   alias Netsplit.Outside.{Answer, Provider}
@@ -7,7 +9,7 @@ defmodule Netsplit.Record.Outside do
 
   @memory [:ets, :persistent_term, :atomics, :counters, Agent, Cachex, ConCache]
 
-  @doc "`own` are the modules of the application. Returns the libraries that cannot be followed."
+  @doc "Wraps the libraries, and returns those that failed. `own` are the application's modules."
   @spec start([Netsplit.Record.Modules.t()]) :: [String.t()]
   def start(own) do
     Answers.init()
@@ -28,8 +30,8 @@ defmodule Netsplit.Record.Outside do
   end
 
   @doc """
-  Whether a call that changed no row is worth a race. The rows tell a second call what they told the
-  first, so only a guard in memory or a lookup at the provider keeps it from repeating an effect.
+  Whether a call that changed no row is still worth racing. A second call sees the same rows, so
+  only an in-memory guard or a provider lookup could stop it from repeating an external effect.
   """
   @spec guarded?(module, [map]) :: boolean
   def guarded?(module, timeline) do
@@ -51,7 +53,7 @@ defmodule Netsplit.Record.Outside do
   def mox(:__dispatch__, arguments, original),
     do: cross(Outside.call(arguments), fn -> apply(original, arguments) end, & &1)
 
-  # No compiler tracer sees a mock, and the nodes need those of the test helper.
+  # Save the mock's code for the nodes here, because compiler tracers do not see mocks.
   def mox(:define_mock_module, arguments, original) do
     with {:module, mock, code, _} = created <- apply(original, arguments) do
       Log.write(["code", "#{mock}.beam"], code)
@@ -65,7 +67,7 @@ defmodule Netsplit.Record.Outside do
     do:
       cross(Outside.request(arguments), fn -> apply(original, arguments) end, &Outside.response/1)
 
-  @doc "Records what `ask` answers. `plain` makes data of that."
+  @doc "Runs the external call `ask` and records its result. `plain` converts that to plain data."
   @spec cross(Outside.crossing(), (() -> answer), (answer -> term)) :: answer when answer: term
   def cross(%{meaning: meaning} = crossing, ask, plain) do
     Outside.once(fn outermost? ->
@@ -87,7 +89,7 @@ defmodule Netsplit.Record.Outside do
           if meaning.kind == :reads and Answer.empty?(plain.(answer)),
             do: Process.put(__MODULE__, meaning.nouns)
 
-          # A stub that changes rows does more than answer, so it cannot be replayed.
+          # A stub that changes rows cannot be replayed from its result alone.
           if Calls.writes() == writes, do: Answers.add(crossing, {:returned, plain.(answer)})
           answer
       end

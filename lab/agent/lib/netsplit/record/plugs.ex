@@ -35,7 +35,7 @@ defmodule Netsplit.Record.Plugs do
       else: [call: 2]
   end
 
-  @doc "Notes a call in a test file that is being compiled."
+  @doc "Wraps the plug that a test file calls, if any. Invoked by the compiler tracer."
   @spec called(mfa, Macro.Env.t()) :: :ok
   def called({Phoenix.ConnTest, :dispatch, _}, %{module: test}) do
     if test && Module.open?(test),
@@ -57,7 +57,7 @@ defmodule Netsplit.Record.Plugs do
 
     Map.delete(pending, module)
   rescue
-    # It has no debug info, or a test has mocked it. The calls that it makes are still recorded.
+    # The plug has no debug info, or a test has mocked it. The calls it makes are still recorded.
     _ -> Map.delete(pending, module)
   end
 end

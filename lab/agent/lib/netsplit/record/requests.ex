@@ -1,8 +1,8 @@
 defmodule Netsplit.Record.Requests do
   @moduledoc """
-  Follows a test's request or LiveView event, around the calls that `Calls` records in it. Each
-  statement is logged with the call that ran it, and the CLI decides whether that call is enough to
-  race. An event cannot be replayed, so it is logged only to be named as not raced.
+  Records a test's HTTP request or LiveView event, which encloses the calls that `Calls` records.
+  Each statement is logged with its call, so that the CLI can decide whether racing that call
+  alone is enough. Events cannot be replayed, and are logged only to be listed as not raced.
   """
 
   @compile {:no_warn_undefined, [Phoenix.Router, :telemetry]}
@@ -47,7 +47,7 @@ defmodule Netsplit.Record.Requests do
     with %{calls: [_ | _]} = event <- Process.delete(@key) do
       view = metadata[:component] || metadata.socket.view
 
-      # The condition may be on assigns, which an earlier callback has read.
+      # Any branch counts, because it may test assigns that an earlier callback loaded.
       conditional? =
         Enum.any?(event.calls, &Log.once({view, &1}, fn -> Modules.branches?(view, :any, &1) end))
 
@@ -107,7 +107,9 @@ defmodule Netsplit.Record.Requests do
         else: (_ -> nil)
       )
 
-  @doc "Saves the rows before the first write. `state` has them if the running call has just saved them."
+  @doc """
+  Takes the snapshot before the request's first write. Reuses `state`, the current call's, if set.
+  """
   @spec before_query(module, map | nil, (() -> boolean)) :: term
   def before_query(repo, state, writes?) do
     with %{state: nil} = request <- Process.get(@key) do
@@ -124,7 +126,9 @@ defmodule Netsplit.Record.Requests do
 
   defp save(request, _state), do: request
 
-  @doc "Notes a statement of `call`, or with `nil` of the web layer itself. It changed `tables`, unless that is nil."
+  @doc """
+  Records a statement. `call` is nil if the web layer ran it, and `tables` if it changed no rows.
+  """
   @spec statement(String.t(), [String.t()] | nil, map | nil) :: term
   def statement(sql, tables, call) do
     update(fn request ->
@@ -146,7 +150,9 @@ defmodule Netsplit.Record.Requests do
     }
   end
 
-  @doc "Notes a write outside any call. `Writes` counts it as left out until the request is logged."
+  @doc """
+  Records a write outside any call. `Writes` counts it as unrecorded until the request is logged.
+  """
   @spec direct(Writes.write()) :: term
   def direct(write), do: update(&%{&1 | direct: [write | &1.direct]})
 
@@ -163,7 +169,7 @@ defmodule Netsplit.Record.Requests do
     end)
   end
 
-  @doc "Runs `body` as no part of the request."
+  @doc "Runs `body` without recording it as part of the current request."
   @spec apart((() -> result)) :: result when result: term
   def apart(body) do
     request = Process.delete(@key)
@@ -211,7 +217,7 @@ defmodule Netsplit.Record.Requests do
     [_, _, _, options] = args = Fakes.without_pids(request.args)
     dictionary = request.dictionary |> Enum.map(&Fakes.without_pids/1) |> Dictionary.portable()
     call = %Built{module: Request, function: :run, arguments: args}
-    # The router and the parsers have added the parameters of the path and of the body.
+    # Use the response's params, which by now include the path and body parameters.
     given = Enum.filter([response.params, options[:assigns]], &(&1 && not is_struct(&1)))
 
     if Arguments.portable?(args) do

@@ -1,5 +1,7 @@
 defmodule Netsplit.Record.State do
-  @moduledoc "Saves what a call starts from: the rows that its test sees, and the application environment."
+  @moduledoc """
+  Saves a call's initial state: the rows visible to its test, and the application environment.
+  """
 
   alias Netsplit.Record.{Arguments, Fakes, Log}
 
@@ -15,7 +17,10 @@ defmodule Netsplit.Record.State do
     :persistent_term.put(__MODULE__, %{queries: queries, baseline: baseline, max: max_bytes})
   end
 
-  @doc "Returns the names of the files, or why the state cannot be saved. `used` is the call's Repo."
+  @doc """
+  Saves the state, and returns its content hashes or a `skipped` reason. `used` is the call's
+  Repo.
+  """
   @spec save(module) :: map
   def save(used) do
     %{queries: queries, baseline: baseline, max: max} = :persistent_term.get(__MODULE__)
@@ -54,7 +59,7 @@ defmodule Netsplit.Record.State do
     text
   end
 
-  # Tests switch features on. Only what differs from the configuration is kept.
+  # Saves the settings that differ from the initial configuration, such as a test's feature flags.
   defp environment(baseline) do
     own = Netsplit.Node.project().applications
 
@@ -70,7 +75,8 @@ defmodule Netsplit.Record.State do
     changes = kept |> Enum.group_by(&elem(&1, 0), &elem(&1, 1)) |> Enum.sort()
     text = Arguments.source(changes)
 
-    # Without its stand-in, the call might reach the real provider.
+    # Skip the call if a mock's setting cannot be saved, or the replay might reach the real
+    # provider.
     if stand_in?(lost),
       do: %{skipped: "process-argument"},
       else: %{environment: Log.store(:erlang.term_to_binary(changes)), environmentText: text}
@@ -80,7 +86,8 @@ defmodule Netsplit.Record.State do
   defp settings,
     do: :ets.select(:ac_tab, [{{{:env, :"$1", :"$2"}, :"$3"}, [], [{{{{:"$1", :"$2"}}, :"$3"}}]}])
 
-  # A mock, a stub or a fake, which a test may also give to a library, as with `Req.default_options/1`.
+  # Whether a setting contains a mock, stub or fake. A library's may, as with
+  # `Req.default_options/1`.
   defp stand_in?({key, _value}) when key in [:plug, :adapter], do: true
 
   defp stand_in?(name) when is_atom(name),

@@ -11,10 +11,10 @@ defmodule Netsplit.Record.Writes do
         }
 
   @key :netsplit_unrecorded_call
-  # Every write passes through these.
+  # These applications are on the stack of any write, so they never count as its origin.
   @carriers ~w(ecto ecto_sql ecto_sqlite3 db_connection postgrex exqlite telemetry
                elixir ex_unit mix stdlib kernel erts)a
-  # The most that the VM gives. ExUnit sets 20, which ends inside Ecto.
+  # The VM's maximum backtrace depth. ExUnit's 20 frames end inside Ecto.
   @depth 64
 
   @doc "`own` are the modules of the application, without its Repos and test support."
@@ -38,7 +38,9 @@ defmodule Netsplit.Record.Writes do
     })
   end
 
-  @doc "Runs a function of the application that is not recorded. A tail call would take it off the stack."
+  @doc """
+  Runs an unrecorded application function, and remembers it in case a tail call removes its frame.
+  """
   @spec within(mfa, boolean, (() -> result)) :: result when result: term
   def within(function, web?, body) do
     outer = Process.put(@key, {function, if(web?, do: :web, else: :own)})
@@ -50,7 +52,9 @@ defmodule Netsplit.Record.Writes do
     end
   end
 
-  @doc "Counts a write of a recorded call until `finished/1`, since the call may raise or be killed."
+  @doc """
+  Counts a call's write as unlogged until `mark_logged/1`, since the call may raise or be killed.
+  """
   @spec unfinished({module, atom, arity | nil}, [String.t()]) :: write
   def unfinished({module, name, arity}, tables) do
     Log.note_called(module)
@@ -103,7 +107,10 @@ defmodule Netsplit.Record.Writes do
     Map.merge(reason, where(kind, frame))
   end
 
-  @doc "The library that called the recorded function, if one did. An action is whole, whoever calls it."
+  @doc """
+  Returns the library that called the recorded function, if any. Always nil for an Ash action,
+  which is self-contained.
+  """
   @spec calling_library() :: String.t() | nil
   def calling_library do
     with nil <- Actions.current(),
@@ -135,7 +142,7 @@ defmodule Netsplit.Record.Writes do
     end
   end
 
-  # One that the application's code does not call, such as ExMachina, works for the tests.
+  # Ignores libraries that the application never calls, such as ExMachina: they only set up tests.
   defp library(module, called) do
     with {:ok, name} when name not in @carriers <- :application.get_application(module),
          false <- module in :persistent_term.get(__MODULE__).repos,
@@ -157,7 +164,7 @@ defmodule Netsplit.Record.Writes do
     %{name: name, place: place(frame)}
   end
 
-  # Code that a macro generated may name the macro's file.
+  # Returns nil if the frame refers to another file, as macro-generated code may.
   defp place({module, _, _, at}) do
     source = Log.once({:source, module}, fn -> source(module) end)
 
@@ -165,7 +172,8 @@ defmodule Netsplit.Record.Writes do
       do: %{path: Modules.relative(source), line: at[:line]}
   end
 
-  # A module that is wrapped for recording has lost its source, and a test's has no file.
+  # Prefer the BEAM file, since a wrapped module has lost its source path. Test modules have no
+  # such file.
   defp source(module) do
     case :code.get_object_code(module) do
       {_, beam, _} ->
@@ -177,7 +185,7 @@ defmodule Netsplit.Record.Writes do
     end
   end
 
-  @doc "The line at which a test's process is."
+  @doc "Returns the line of the test file that the test process is currently executing."
   @spec place_in_test(pid) :: %{path: Path.t(), line: pos_integer} | nil
   def place_in_test(test) do
     with {_, stack} <- Process.info(test, :current_stacktrace) do

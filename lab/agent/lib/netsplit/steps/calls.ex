@@ -1,5 +1,5 @@
 defmodule Netsplit.Steps.Calls do
-  @moduledoc "Which calls of a test are steps, and how they read in a report."
+  @moduledoc "Decides which of a test's calls are steps, and formats them for reports."
 
   alias Netsplit.Drill.Text
   alias Netsplit.Steps.{Program, State, Stores}
@@ -7,7 +7,10 @@ defmodule Netsplit.Steps.Calls do
   @live Phoenix.LiveViewTest
   @channel Phoenix.ChannelTest
 
-  @doc "A kind of step, `:start` for a process that the test starts, or `:patch` if it replaces code."
+  @doc """
+  Returns the call's step kind, `:start` if it starts a process, `:patch` if it replaces code, or
+  nil.
+  """
   @spec kind(mfa) :: atom
   def kind({Phoenix.ConnTest, :dispatch, _}), do: :request
   def kind({Absinthe, f, _}) when f in [:run, :run!], do: :request

@@ -40,7 +40,8 @@ defmodule Netsplit.Steps.Declarations do
     end
   end
 
-  # Tests often use a table or the disk where production has Redis or S3.
+  # Finds per-environment config of the store's backend. Tests often use ETS or the disk where
+  # production uses Redis or S3.
   defp configured(%{kind: kind} = store, name) when kind in [:library, :files] do
     {owner, option} =
       if kind == :files,

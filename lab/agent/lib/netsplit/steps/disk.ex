@@ -1,7 +1,8 @@
 defmodule Netsplit.Steps.Disk do
   @moduledoc """
-  Files as stores. Each node has its own copy of the project, and a file that the application creates
-  elsewhere is hidden from the other node. What a test writes, and a shared folder, is on both.
+  Treats directories as stores. Each node has its own copy of the project, and files that the
+  application creates elsewhere are hidden from the other node. Files written by a test, and
+  shared directories, are visible on both.
   """
 
   alias Netsplit.Files
@@ -100,7 +101,8 @@ defmodule Netsplit.Steps.Disk do
     tap(name, &Restart.undo({:file, :delete, [&1]}))
   end
 
-  # Deeper folders, and those with a digit, are usually those of single records.
+  # Names the store after the first path segments. Deeper directories, and those with a digit,
+  # usually belong to single records.
   defp store(directory) do
     temporary = Path.relative_to(directory, System.get_env("TMPDIR"))
 
@@ -127,7 +129,7 @@ defmodule Netsplit.Steps.Disk do
 
   defp relative(directory), do: Path.dirname(Modules.relative(Path.join(directory, " ")))
 
-  # The file may still be open.
+  # Defers copying to the other node until `synchronize/0`, because the file may still be open.
   defp copy_later(path) do
     {here, real, own} = {node(), Files.real(path), in_tree(path)}
 
@@ -135,7 +137,7 @@ defmodule Netsplit.Steps.Disk do
       do: State.at_home(fn -> State.put({:test, {:copy, real}}, {here, own, real}) end)
   end
 
-  @doc "Makes the copies that are due. Call it at home, between steps."
+  @doc "Copies the pending files to the other node. Call it on node a, between steps."
   @spec synchronize() :: term
   def synchronize do
     for {from, source, real} <- State.take({:test, {:copy, :_}}),

@@ -1,5 +1,5 @@
 defmodule Netsplit.Steps.Gate do
-  @moduledoc "Makes a call of a store, and records whether it read or wrote."
+  @moduledoc "Intercepts calls to stores, and records whether each one read or wrote."
 
   alias Netsplit.Steps.{Declarations, Disk, Journal, Libraries, Program, Restart, Sandbox}
   alias Netsplit.Steps.{Sharing, State, Stores}
@@ -86,8 +86,8 @@ defmodule Netsplit.Steps.Gate do
     end
   end
 
-  # Whether a server or a library writes shows only afterwards. The `:miss` before it orders the
-  # queries that it makes meanwhile.
+  # Whether a server or library call wrote is known only afterwards. A `:miss` is recorded first,
+  # so that the queries it makes meanwhile are ordered after the access.
   defp observe(family, store, {_, function, _} = call) do
     State.put({:inside, self()}, true)
     opaque? = family in [:server, :library]
@@ -125,7 +125,7 @@ defmodule Netsplit.Steps.Gate do
     State.take({:inside, self()})
   end
 
-  # What is the same in each run of a test: no id, time or token.
+  # Reduces a result to the parts that are equal in every run, dropping ids, times and tokens.
   defp outline(term, _) when is_atom(term) or term in 0..10_000, do: term
   defp outline(_term, 0), do: nil
 
@@ -167,7 +167,8 @@ defmodule Netsplit.Steps.Gate do
       do: State.at_home(fn -> State.put({:test, {:made, store.name}}, true) end)
   end
 
-  # A test may start a server with a table of its own name, which stands for the application's.
+  # A test may start a server with a custom table name. Treat that table as the same store as the
+  # first one created at that source line.
   defp identify(table) do
     {store, place} = {Stores.table(:ets, table), Program.whereabouts().place}
 

@@ -1,14 +1,17 @@
 defmodule Netsplit.Steps.Journal do
-  @moduledoc "The history of the running test, which home keeps. A touch belongs to the latest step."
+  @moduledoc """
+  Records the running test's steps on node a. Each touch (store access) belongs to the latest
+  step.
+  """
 
   alias Netsplit.Steps.{Program, State, Stores}
 
   @type store :: %{:name => String.t(), :kind => atom, optional(atom) => term}
 
-  # They run the application's callbacks on every node.
+  # Accesses from these processes are ignored: they run the application's callbacks on every node.
   @replicas [Phoenix.Tracker.Shard, DeltaCrdt.CausalCrdt]
 
-  # After so many in one step, a touch that repeats is left out.
+  # Beyond this many store accesses in one step, duplicates are dropped.
   @ordered_touches 100
 
   @spec open() :: true
@@ -30,7 +33,7 @@ defmodule Netsplit.Steps.Journal do
     %{steps: if(stateful?, do: steps, else: []), repeats: repeats, spoiled: spoiled}
   end
 
-  @doc "Of the latest step: -1 before the first, and nil outside a test."
+  @doc "Returns the index of the latest step: -1 before the first, and nil outside a test."
   @spec index() :: integer | nil
   def index, do: State.get({:test, :index})
 
@@ -51,7 +54,7 @@ defmodule Netsplit.Steps.Journal do
   @spec spoil(String.t()) :: boolean
   def spoil(reason), do: State.put_new({:test, :spoiled}, reason)
 
-  @doc "Runs a function without recording what it touches."
+  @doc "Runs a function without recording its store accesses."
   @spec aside((() -> result)) :: result when result: term
   def aside(function) do
     index = index()
@@ -64,7 +67,9 @@ defmodule Netsplit.Steps.Journal do
     end
   end
 
-  @doc "Without a store, it is the database or a mock."
+  @doc """
+  Records an access to a store. A nil store means the database, a mock or an external service.
+  """
   @spec touch(store | nil, :read | :miss | :write) :: term
   def touch(store, does) do
     touch = %{

@@ -1,20 +1,20 @@
 defmodule Netsplit.Steps.Libraries do
   @moduledoc """
-  Finds the dependencies that keep state for the application, such as a cache or a rate limiter: those
-  that can write to a table or a counter. A call of one is a write if it did.
+  Finds dependencies that keep state for the application, such as caches and rate limiters, by
+  whether they can write to a table or counter. A call to one is a write if it made such a write.
   """
 
   alias Netsplit.{Cache, Rewrite}
   alias Netsplit.Steps.{State, Stores}
 
-  # Their tables are their own business, or they replicate them. So do their extensions.
+  # These libraries and their extensions are ignored: their tables are internal or replicated.
   @others ~w(phoenix ecto db_connection postgrex myxql exqlite telemetry opentelemetry prom_ex peep
              oban ash spark reactor absinthe gettext ex_cldr tzdata tz timex sentry appsignal swoosh
              bamboo req finch mint hackney httpoison tesla ex_aws bandit thousand_island cowboy ranch
              plug_cowboy plug_crypto websock nimble mox meck mimic jose joken guardian cloak redix credo
              horde delta_crdt syn swarm libcluster libring ra khepri memento logger)
 
-  @doc "Notes the modules of those dependencies, and returns the ones that write."
+  @doc "Registers the modules of stateful dependencies, and returns the modules that write."
   @spec install() :: [module]
   def install do
     names = Mix.Project.deps_apps() -- [:plug | Netsplit.Node.project().applications]

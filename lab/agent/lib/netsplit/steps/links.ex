@@ -1,5 +1,8 @@
 defmodule Netsplit.Steps.Links do
-  @moduledoc "Points some calls of compiled modules at a handler's `call/3`, and keeps the code for node b."
+  @moduledoc """
+  Redirects selected calls in compiled modules to a handler's `call/3`, and stores the resulting
+  code for node b.
+  """
 
   alias Netsplit.Rewrite
   alias Netsplit.Steps.State

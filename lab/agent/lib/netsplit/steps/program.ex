@@ -1,10 +1,10 @@
 defmodule Netsplit.Steps.Program do
   @moduledoc """
-  Leads calls through the lab, in memory: the application's calls of stores through `Gate`, and the
-  calls of tests and their fakes through `Router`.
+  Instruments the loaded code: the application's store calls go through `Gate`, and calls made by
+  tests and fakes go through `Router`.
 
-  The application is compiled again, because a tail call leaves no line on the stack. Other modules
-  only get a new import table.
+  The application is recompiled to embed each call site, because a tail call leaves no line on the
+  stack. Other modules only get a new import table.
   """
 
   alias Netsplit.{Cache, Rewrite}
@@ -25,7 +25,7 @@ defmodule Netsplit.Steps.Program do
 
   @site {__MODULE__, :site}
 
-  @doc "Returns whether the application serves requests, and the modules that cannot be followed."
+  @doc "Instruments the code. Returns whether there is a web layer, and the modules that failed."
   @spec install() :: %{hasWeb: boolean, unfollowed: [String.t()]}
   def install do
     all = Modules.own()
@@ -56,11 +56,12 @@ defmodule Netsplit.Steps.Program do
   defp fake?(%{module: module, exports: exports}, all, configured),
     do: {:__mock_for__, 0} in exports or (module in configured and TestOnly.only?(module, all))
 
-  @doc "The source of a module of the application. Tests and fakes have none."
+  @doc "Returns the source path of an application module, or nil for tests and fakes."
   @spec file(module) :: Path.t() | nil
   def file(module), do: State.get({:program, {:own, module}})
 
-  # A function that a macro wrote, such as `Endpoint.local_broadcast/3`, gets the line of its caller.
+  # Takes two passes, so that an access in a macro-generated function, such as
+  # `Endpoint.local_broadcast/3`, is reported at its caller's line.
   defp add_gates(own) do
     calls = fn info, wanted -> for {m, f, _} <- info.imports, wanted.(m, f), do: {m, f} end
     direct = for info <- own, do: {info.module, calls.(info, &Stores.gate?/2)}
@@ -132,7 +133,10 @@ defmodule Netsplit.Steps.Program do
     end
   end
 
-  @doc "The line of the application that this process is at, and whether telemetry has called it."
+  @doc """
+  Returns this process's current line in the application, and whether it is in a telemetry
+  handler.
+  """
   @spec whereabouts() :: %{place: map | nil, measures: boolean}
   def whereabouts do
     {_, stack} = Process.info(self(), :current_stacktrace)
@@ -151,7 +155,7 @@ defmodule Netsplit.Steps.Program do
     %{place: place, measures: measures?}
   end
 
-  @doc "A compiler tracer: the modules of test files exist only in memory."
+  @doc "A compiler tracer that saves the modules of test files, which exist only in memory."
   @spec trace(term, Macro.Env.t()) :: :ok
   def trace(event, env) do
     with {:on_module, beam, _} <- event,

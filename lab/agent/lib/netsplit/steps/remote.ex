@@ -1,7 +1,8 @@
 defmodule Netsplit.Steps.Remote do
   @moduledoc """
-  Calls between a test's process and its deputy on node b. Whoever waits for an answer takes calls
-  meanwhile, so a query of the deputy runs in the test's process, which owns the sandbox and the mocks.
+  Two-way calls between a test process and its proxy on node b. A process that awaits a reply also
+  serves calls, so the proxy's queries run in the test process, which owns the sandbox and the
+  mocks.
   """
 
   alias Netsplit.Regexes
@@ -10,7 +11,7 @@ defmodule Netsplit.Steps.Remote do
   @caller {__MODULE__, :caller}
   @deputy {__MODULE__, :deputy}
 
-  @doc "Runs a function in a process that waits for the calling one."
+  @doc "Runs a function in `pid`, which must be waiting for this module's requests."
   @spec run_in(pid, (() -> result)) :: result when result: term
   def run_in(pid, function) do
     monitor = Process.monitor(pid)
@@ -48,7 +49,10 @@ defmodule Netsplit.Steps.Remote do
     end
   end
 
-  @doc "A process that no test waits for, such as a LiveView, gets a helper that acts for the test."
+  @doc """
+  Runs a function on node a, in the waiting test process. If none is waiting, as for a LiveView,
+  uses a new process with the test in its `$callers`.
+  """
   @spec at_home((() -> result)) :: result when result: term
   def at_home(function) do
     if State.home?(),
@@ -102,7 +106,8 @@ defmodule Netsplit.Steps.Remote do
     end
   end
 
-  # An answer queues behind what the step has sent to `self()`, so `assert_received` finds that.
+  # The reply goes through the proxy's own mailbox, so that messages the step sent to `self()`
+  # reach the test first and `assert_received` finds them.
   @spec stand_in(pid, reference) :: no_return
   defp stand_in(test, monitor) do
     receive do
@@ -114,7 +119,7 @@ defmodule Netsplit.Steps.Remote do
     stand_in(test, monitor)
   end
 
-  @doc "For a library that reads the dictionaries of its `$callers`, of which the test is one."
+  @doc "Runs `Process.info/2` on the pid's node, for libraries that inspect their `$callers`."
   @spec call(module, atom, list) :: term
   def call(module, function, [pid | _] = arguments),
     do: State.on(node(pid), fn -> apply(module, function, arguments) end)

@@ -1,12 +1,17 @@
 defmodule Netsplit.Steps.Repeats do
-  @moduledoc "Makes a test's reads again on both nodes. `lab/oracles/steps/same-answers.ts` compares them."
+  @moduledoc """
+  Repeats a test's reads on both nodes. `lab/oracles/steps/same-answers.ts` compares the results.
+  """
 
   alias Netsplit.Drill.Text
   alias Netsplit.Steps.{Journal, Remote, State}
 
   @longest 100_000
 
-  @doc "A read is also repeated at once, so that node b caches what node a does."
+  @doc """
+  After a write, repeats all earlier reads. After a read, repeats it at once to warm node b's
+  caches.
+  """
   @spec after_step(
           integer,
           {module, atom, list},

@@ -1,7 +1,7 @@
 defmodule Netsplit.Steps.Restart do
   @moduledoc """
-  Empties the application's memory by restarting it, with the libraries that it has written to. The
-  VMs, the Repos and what `test_helper.exs` has started stay.
+  Clears the application's in-memory state by restarting it and the libraries it wrote to. The
+  VMs, the Repos and the processes started by `test_helper.exs` keep running.
   """
 
   alias Netsplit.Steps.{Journal, Settings, Sharing, State}
@@ -13,11 +13,13 @@ defmodule Netsplit.Steps.Restart do
     Settings.mark()
   end
 
-  @doc "Notes a call that undoes something which would outlive the application."
+  @doc "Registers a cleanup call for state that would survive a restart, such as a file."
   @spec undo(Sharing.call()) :: true
   def undo({module, _, _} = call), do: State.put({:undo, module == :file, call}, call)
 
-  @doc "`call` makes the write again, for a store that is to survive a restart."
+  @doc """
+  Records a write for the next restart. If the store is shared, `call` is replayed to restore it.
+  """
   @spec wrote(Journal.store(), Sharing.call() | nil) :: term
   def wrote(store, call) do
     if store[:library], do: State.put({:library, store.library}, store.library)
@@ -40,7 +42,7 @@ defmodule Netsplit.Steps.Restart do
     Settings.restore()
   end
 
-  @doc "In the middle of a test. Files stay, as on a host that keeps its disk."
+  @doc "Restarts the application on each node in turn, during a test. Files are kept."
   @spec rolling(non_neg_integer) :: term
   def rolling(pause) do
     Settings.synchronize()
@@ -83,7 +85,7 @@ defmodule Netsplit.Steps.Restart do
   defp replay(calls),
     do: Enum.map(calls, fn {m, f, a} -> State.attempt(fn -> apply(m, f, a) end) end)
 
-  @doc "The top process of each application on each node."
+  @doc "Returns the application master of each of the project's applications, on each node."
   @spec masters() :: [pid | :undefined]
   def masters do
     names = Enum.filter(applications(), &(Application.spec(&1, :mod) != []))

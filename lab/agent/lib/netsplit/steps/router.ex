@@ -4,7 +4,7 @@ defmodule Netsplit.Steps.Router do
   alias Netsplit.Steps.{Calls, Disk, Gate, Journal, Remote, Repeats, Restart, Settings, Sharing}
   alias Netsplit.Steps.{Sockets, Starts, State, Stores}
 
-  # A property test makes far more.
+  # Later calls are not treated as steps. A property test can make far more than this.
   @most_steps 1000
 
   @spec call(module, atom, list) :: term
@@ -23,7 +23,7 @@ defmodule Netsplit.Steps.Router do
     end
   end
 
-  # The state of a fake stands for something outside the cluster, so it exists once.
+  # A fake's state represents a service outside the cluster, so both nodes use node a's copy.
   defp from_fake({module, function, arguments} = call) do
     family = Stores.family(module, function)
     target = List.first(arguments)
@@ -35,7 +35,7 @@ defmodule Netsplit.Steps.Router do
     Sharing.on(if(family && named?, do: State.home(), else: node()), call)
   end
 
-  # Node b would run the real code, with its real effects.
+  # Exclude tests that patch modules: node b would run the real code, with its real effects.
   defp route(:patch, {module, function, arguments}, index) do
     if index,
       do: Journal.spoil("#{inspect(module)} replaces code on one node only"),
@@ -110,7 +110,8 @@ defmodule Netsplit.Steps.Router do
     end
   end
 
-  # A shared store has had the write already.
+  # Repeats the step on another node, unless it wrote to a shared store, which already has the
+  # write.
   defp again(node, run) do
     shared = State.get(:shared)
 

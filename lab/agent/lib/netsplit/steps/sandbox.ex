@@ -1,5 +1,7 @@
 defmodule Netsplit.Steps.Sandbox do
-  @moduledoc "What a test owns stays at home: its database transaction, and its mocks."
+  @moduledoc """
+  Runs node b's queries and mock calls on node a, where the test owns the sandbox and the mocks.
+  """
 
   alias Netsplit.Patch
   alias Netsplit.Steps.{Journal, Links, Remote, State}
@@ -65,7 +67,8 @@ defmodule Netsplit.Steps.Sandbox do
   defp at_home(body, caller) when is_function(body, 0), do: fn -> Remote.run_in(caller, body) end
   defp at_home(argument, _caller), do: argument
 
-  # After `test_helper.exs` a boot's queries have no owner, and would end the application.
+  # Retries with a sandbox connection on an ownership error. Once `test_helper.exs` has run,
+  # queries during a boot have no owner and would crash the application.
   defp with_owner(arguments, original) do
     apply(original, arguments)
   rescue
@@ -92,7 +95,10 @@ defmodule Netsplit.Steps.Sandbox do
     end
   end
 
-  @doc "A Repo of the supervision tree outlives the application, and with it the test's transaction."
+  @doc """
+  Starts a supervised Repo outside the supervision tree, so that it and the test's transaction
+  survive an application restart.
+  """
   @spec start_repo(list) :: term
   def start_repo([repo, application, adapter, options] = arguments) do
     supervised? = match?({:supervisor, _, _}, Process.get(:"$initial_call"))
@@ -111,7 +117,7 @@ defmodule Netsplit.Steps.Sandbox do
     end
   end
 
-  @doc "For node b, a module in the place of each mock that `test_helper.exs` has defined."
+  @doc "Builds a forwarding module for node b for each mock that `test_helper.exs` defined."
   @spec mocks() :: [tuple]
   def mocks do
     for {module, file} <- :code.all_loaded(),

@@ -1,25 +1,28 @@
 defmodule Netsplit.Steps.Settings do
   @moduledoc """
-  What tests and their helper configure holds for both nodes: the application environment, the
-  variables and the handlers of telemetry. What the application sets stays on its node.
+  Copies settings made by tests and `test_helper.exs` to both nodes: the application environment,
+  OS environment variables and telemetry handlers. The application's own changes stay on their
+  node.
   """
 
   alias Netsplit.Steps.State
 
   @local [:kernel, :stdlib, :mix, :hex, :logger, :ex_unit]
 
-  @doc "Changes are counted from here."
+  @doc "Saves the current settings as the baseline for detecting changes."
   @spec mark() :: true
   def mark, do: State.put(:settings, current())
 
-  @doc "Notes what `test_helper.exs` has set."
+  @doc "Saves the settings made by `test_helper.exs`, for `restore/0`."
   @spec keep() :: true
   def keep do
     kept = for {key, _} = change <- changes(), elem(key, 0) != :handler, do: change
     State.put(:kept_settings, kept)
   end
 
-  @doc "After a restart, sets that again on both nodes, and during a test what the test has set."
+  @doc """
+  Reapplies the settings of `test_helper.exs` and the running test on both nodes, after a restart.
+  """
   @spec restore() :: true
   def restore do
     changes = State.get(:kept_settings, []) ++ State.get({:test, :settings}, [])

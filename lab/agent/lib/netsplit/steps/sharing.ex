@@ -1,7 +1,7 @@
 defmodule Netsplit.Steps.Sharing do
   @moduledoc """
-  The experiment that confirms a cause: both nodes use one copy of a store. That is the copy of the
-  first node that has one. Registries are joined instead, since a member must be a local process.
+  Makes both nodes use one copy of a store, to confirm that it caused a failure. The copy is on
+  the first node that has one. Registry results are merged instead, since members must be local.
   """
 
   alias Netsplit.Steps.{Journal, Remote, State, Stores}

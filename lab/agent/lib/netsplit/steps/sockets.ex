@@ -1,5 +1,7 @@
 defmodule Netsplit.Steps.Sockets do
-  @moduledoc "Starts the process of a LiveView or a channel on the node of its step. Its client stays at home."
+  @moduledoc """
+  Starts a LiveView or channel process on its step's node. The test client stays on node a.
+  """
 
   alias Netsplit.Steps.{Journal, Remote, State}
 
@@ -11,7 +13,7 @@ defmodule Netsplit.Steps.Sockets do
 
   @spec call(Supervisor, :start_child, list) :: term
   def call(Supervisor, :start_child, [supervisor, spec]) do
-    # A client process stands for one connection, which a view's children share.
+    # A client process is one connection, so nested views start on the same node as their parent.
     index =
       if self() == State.get(:tester),
         do: Journal.index(),
@@ -20,7 +22,8 @@ defmodule Netsplit.Steps.Sockets do
     Process.put(__MODULE__, index)
     State.put({:test, {:socket, self()}}, index)
 
-    # The supervisor is not its parent there, so a process that traps exits would ignore a shutdown.
+    # Use `:brutal_kill` on node b. The supervisor is not the parent there, so a process that
+    # traps exits would ignore its shutdown signal.
     spec =
       if Journal.step(index)[:node] == :b,
         do:

@@ -1,5 +1,7 @@
 defmodule Netsplit.Steps.Starts do
-  @moduledoc "A named process that a test starts in the place of the application is started on both nodes."
+  @moduledoc """
+  When a test starts a named process on the application's behalf, starts it on both nodes.
+  """
 
   alias Netsplit.Steps.{Journal, Libraries, Program, Remote, Restart, Settings, State, Stores}
 
@@ -35,7 +37,7 @@ defmodule Netsplit.Steps.Starts do
 
   defp start_of(call), do: call
 
-  # The one that the test has just stopped may still be ending there.
+  # Retries, because an instance that the test just stopped may still be terminating on node b.
   defp start_there(owner, start, tries) do
     State.on_other(fn -> State.put(:booting?, true) end)
     result = State.attempt(fn -> Remote.start(State.get(:other), owner, start) end, :raised)

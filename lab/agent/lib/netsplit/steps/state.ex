@@ -1,5 +1,5 @@
 defmodule Netsplit.Steps.State do
-  @moduledoc "What a node knows of the run. Keys of the form `{:test, …}` last for one test."
+  @moduledoc "Per-node state of the run, in ETS. Keys of the form `{:test, …}` last for one test."
 
   @spec start() :: :ok
   def start do
@@ -35,11 +35,11 @@ defmodule Netsplit.Steps.State do
   @spec home?() :: boolean
   def home?, do: get(:home) == nil
 
-  @doc "Whether the first run is over."
+  @doc "Whether node b has joined, which happens after the first run of the suite."
   @spec paired?() :: boolean
   def paired?, do: get(:other) != nil
 
-  @doc "Home comes first."
+  @doc "Returns the nodes, with node a first."
   @spec nodes() :: [node]
   def nodes, do: Enum.uniq([home(), node(), get(:other, node())])
 

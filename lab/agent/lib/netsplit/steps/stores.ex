@@ -1,5 +1,8 @@
 defmodule Netsplit.Steps.Stores do
-  @moduledoc "Says which store a call addresses. A store has the same name on each node and in each run."
+  @moduledoc """
+  Identifies the store that a call accesses. A store has the same name on each node and in each
+  run.
+  """
 
   alias Netsplit.Steps.{Journal, Libraries, Program, State}
 
@@ -44,13 +47,16 @@ defmodule Netsplit.Steps.Stores do
 
   def family(m, f) when m in @pubsub and f in @broadcasts, do: :publish
 
-  # Most modules read their configuration, and few applications change it.
+  # The environment is a store only if the application calls `put_env`. Most only read it.
   def family(Application, f) when f in ~w(put_env delete_env get_env fetch_env fetch_env!)a,
     do: if(State.get({:called, Application, :put_env}) || not State.home?(), do: :term)
 
   def family(module, _), do: if(Libraries.of(module), do: :library)
 
-  @doc "`target` is the name under which a node has the store, and `at` the argument that gives it."
+  @doc """
+  Returns the store that a call accesses, or nil. `target` is its registered or table name, and
+  `at` the index of the table argument.
+  """
   @spec of(atom, module, atom, list) :: Journal.store() | nil
   def of(:table, module, function, arguments) do
     at = if function in [:foldl, :foldr], do: 2, else: 0
@@ -75,7 +81,7 @@ defmodule Netsplit.Steps.Stores do
 
   def of(_family, _module, _function, _arguments), do: nil
 
-  @doc "A hash of the one entry that a call addresses, if it does."
+  @doc "Returns a hash of the key that the call accesses, or nil if it has no single key."
   @spec key(Journal.store(), {module, atom, list}) :: integer | nil
   def key(_, {:persistent_term, _, [key | _]}), do: :erlang.phash2(key)
   def key(_, {:ets, f, [_, key | _]}) when f in @keyed, do: :erlang.phash2(key)
@@ -97,7 +103,10 @@ defmodule Netsplit.Steps.Stores do
 
   def table(_module, handle), do: State.get({:handle, handle})
 
-  @doc "Its `server` addresses the process on any node that has it."
+  @doc """
+  Returns the store for a server's pid or name. The `server` field is a name usable on either
+  node.
+  """
   @spec server(term) :: Journal.store() | nil
   def server(pid) when is_pid(pid), do: server(State.on(node(pid), fn -> name_of(pid) end))
   def server(nil), do: nil
@@ -121,7 +130,7 @@ defmodule Netsplit.Steps.Stores do
   defp named({:via, _, key}), do: store(:cluster, "the registry", key)
   defp named({name, node}) when node == node(), do: named(name)
 
-  # A name such as `:"room_#{code}"` differs from run to run, and its module does not.
+  # Name the store after the module, since a name such as `:"room_#{code}"` differs between runs.
   defp named(name) when is_atom(name) do
     module = fn node -> State.on(node, fn -> module_of(Process.whereis(name)) end) end
     own = if Program.file(name) == nil, do: Enum.find_value(State.nodes(), module)
@@ -143,7 +152,7 @@ defmodule Netsplit.Steps.Stores do
     end
   end
 
-  # A registry links to its members.
+  # Finds a process's `:via` name through one of its links, since a registry links to its members.
   defp via(link, pid) do
     {:registered_name, name} = Process.info(link, :registered_name)
 

@@ -1,5 +1,5 @@
 defmodule Netsplit.Steps.Suite do
-  @moduledoc "Follows ExUnit from test to test, and runs one test again."
+  @moduledoc "Hooks into ExUnit to record each test, and reruns single tests."
 
   alias Netsplit.{Control, Patch}
   alias Netsplit.Drill.Text
@@ -26,14 +26,14 @@ defmodule Netsplit.Steps.Suite do
   @doc false
   @spec hook(atom, list, function) :: term
   def hook(:async_run, [], _original) do
-    # Some macros read it while the tests compile.
+    # Set the timeout now, because some macros read it while the tests compile.
     State.put(
       :receive_timeout,
       max(Application.get_env(:ex_unit, :assert_receive_timeout), @receive_timeout)
     )
 
     Application.put_env(:ex_unit, :assert_receive_timeout, State.get(:receive_timeout))
-    # Elixir 1.14's compiler would take the end of this task for that of a file.
+    # Keep the task alive: Elixir 1.14's compiler would mistake its exit for a finished file.
     Task.async(fn -> receive do: (:compiled -> :ok) end)
   end
 
@@ -42,7 +42,7 @@ defmodule Netsplit.Steps.Suite do
     Task.await(task, :infinity)
     Program.relink_tests()
     Settings.keep()
-    # These clean up what the trials still need.
+    # Defer the `after_suite` callbacks, which would clean up things that the reruns need.
     callbacks = Application.get_env(:ex_unit, :after_suite, [])
     Application.put_env(:ex_unit, :after_suite, [])
     Control.pause(:suite_ready, nil)

@@ -10,7 +10,10 @@ defmodule Mix.Netsplit.Input.Otp25 do
     :ok = :io.setopts(:user, options)
   end
 
-  @doc "For the I/O server. A read of a line or a count would block on a message of LSP."
+  @doc """
+  A `:get_until` callback that returns all available data. Reading a line or a fixed length would
+  block on an LSP message.
+  """
   @spec available(term(), data) :: {:done, data, []} when data: iodata() | :eof
   def available(_, data), do: {:done, data, []}
 
@@ -38,7 +41,8 @@ defmodule Mix.Netsplit.Input.Otp25 do
     end
   end
 
-  # The I/O protocol cannot cancel a read. Empty data in the name of the server's port ends it.
+  # The I/O protocol cannot cancel a read, so complete it by faking empty data from the server's
+  # port.
   defp cancel do
     {:links, links} = Process.info(Process.whereis(:user), :links)
 

@@ -6,7 +6,7 @@ defmodule Mix.Netsplit.Input.Otp26 do
   # By then the VM has decoded the input: as UTF-8, but as Latin-1 after an invalid byte, and under
   # LANG=C until Elixir has started.
 
-  # The first bytes of gzip and UTF-16, as Latin-1.
+  # The gzip magic number and the UTF-16 byte order marks, decoded as Latin-1.
   @binary_formats ["\u001F\u008B", "\u00FF\u00FE", "\u00FE\u00FF"]
   @chunks_per_packet 1024
 

@@ -1,7 +1,7 @@
 defmodule Netsplit.Database.SQLite.Driver do
   @moduledoc """
-  Wraps Exqlite: redirects or refuses each file that it opens, and notes which statements change
-  rows. A query with the option `:netsplit_snapshot` is that of a snapshot.
+  Wraps Exqlite to redirect or reject each file it opens, and to track which statements change
+  rows. The query option `:netsplit_snapshot` marks the lab's own snapshot queries.
   """
 
   alias Netsplit.Database.Guard
@@ -33,7 +33,7 @@ defmodule Netsplit.Database.SQLite.Driver do
     end
   end
 
-  # It creates the file's directory before it opens the file.
+  # `connect` is redirected as well as `open`, because it first creates the file's directory.
   @doc false
   @spec callback(atom, list, function) :: term
   def callback(:connect, [options], original) do

@@ -1,10 +1,11 @@
 defmodule Netsplit.Database.SQLite.Locks do
   @moduledoc """
-  Waits for SQLite's locks in place of its busy handler, on the node of a race.
+  Replaces SQLite's busy handler on a node that runs a race.
 
-  The handler sleeps inside a NIF, where it looks like work, until a timeout that a paused call
-  would always reach. So it is turned off. Where SQLite would have called it, the process tries its
-  statement again after each step of another. Any other `SQLITE_BUSY` reaches the application.
+  The built-in handler sleeps inside a NIF, where waiting cannot be told from working, and would
+  always time out while the lock holder is paused. So it is disabled. Where SQLite would have
+  called it, the process retries its statement after each step of another process. All other
+  `SQLITE_BUSY` errors reach the application.
   """
 
   @compile {:no_warn_undefined, Exqlite.Sqlite3}
@@ -18,8 +19,9 @@ defmodule Netsplit.Database.SQLite.Locks do
   @poll 5
 
   @doc """
-  A paused statement keeps its connection, so a small pool would hold up the other call. A pool of
-  one runs one transaction at a time, and so does a larger one if each takes the write lock first.
+  Sets the pool size for a race: a paused statement keeps its connection, so a small pool would
+  block the other call. A configured pool of one serializes transactions. To preserve that,
+  `:netsplit_single` makes each transaction take the write lock first.
   """
   @spec pool(keyword) :: keyword
   def pool(config) do
@@ -28,7 +30,7 @@ defmodule Netsplit.Database.SQLite.Locks do
       else: config
   end
 
-  @doc "Takes over the waiting of a new connection, whose state this returns."
+  @doc "Disables the busy handler of a new connection during a race. Returns the updated state."
   @spec connected(map, keyword) :: map
   def connected(state, options) do
     if racing?() do
@@ -55,7 +57,8 @@ defmodule Netsplit.Database.SQLite.Locks do
     end
   end
 
-  # A deferred `BEGIN` touches nothing. Any other takes the write lock, and so is a step.
+  # A deferred `BEGIN` takes no lock. The other modes take the write lock, so they are steps of
+  # the schedule.
   defp begin(options, %{:transaction_status => :idle, __MODULE__ => own} = state) do
     options = if own.single?, do: Keyword.put(options, :mode, :immediate), else: options
     mode = options[:mode] || Map.get(state, :default_transaction_mode)
@@ -63,8 +66,8 @@ defmodule Netsplit.Database.SQLite.Locks do
     if mode in [:immediate, :exclusive] do
       pause(:ready, "BEGIN #{String.upcase(Atom.to_string(mode))}")
     else
-      # After a restore, the first use of a virtual table would read, and so end the waiting of
-      # this transaction. This opens them now, as on a connection that has been in use.
+      # Open the virtual tables now, as on a warm connection. After a restore their first use
+      # counts as a read, and a transaction that has read no longer waits for the write lock.
       Sqlite3.execute(state.db, "PRAGMA table_list")
     end
 
@@ -95,11 +98,13 @@ defmodule Netsplit.Database.SQLite.Locks do
 
   defp waits?(_name, _reply), do: false
 
-  # SQLite does not wait in a transaction that has read, and refuses a checkpoint in just those.
+  # Whether the open transaction has read, in which case SQLite does not wait for locks. A
+  # checkpoint fails with this error in exactly those transactions.
   defp has_read?(db),
     do: Sqlite3.execute(db, "PRAGMA main.wal_checkpoint") == {:error, "database table is locked"}
 
-  # The pragma would bring SQLite's own handler back.
+  # A `PRAGMA busy_timeout` from the application re-enables SQLite's handler. Adopt the new
+  # timeout and disable the handler again.
   defp keep_handler_off({:ok, %{statement: sql}, _result, state} = reply) do
     with true <- sql |> IO.iodata_to_binary() |> String.downcase() =~ "busy_timeout",
          timeout when is_integer(timeout) and timeout > 0 <-
@@ -113,7 +118,7 @@ defmodule Netsplit.Database.SQLite.Locks do
 
   defp keep_handler_off(reply), do: reply
 
-  # The callback counts as a statement under way, which it is not while it is paused.
+  # Pauses the process, and excludes its statement from the count of running statements meanwhile.
   defp pause(state, label) do
     if Pause.side() in [:a, :b] do
       run = Pause.get_in_run(:run)

@@ -5,7 +5,7 @@ defmodule Netsplit.Database.SQLite.Query do
 
   alias Exqlite.Sqlite3
 
-  @typedoc "The statements of one connection, the last used first."
+  @typedoc "One connection's cache of prepared statements, most recently used first."
   @type prepared :: [{String.t(), reference}]
 
   @most_prepared 16
@@ -17,7 +17,10 @@ defmodule Netsplit.Database.SQLite.Query do
     value
   end
 
-  @doc "The query of a snapshot takes several times as long to prepare as to run."
+  @doc """
+  Like `value/2`, but caches the prepared statement: a snapshot query takes several times as long
+  to prepare as to run.
+  """
   @spec value(reference, String.t(), prepared) :: {term, prepared}
   def value(db, sql, prepared) do
     with {:ok, statement} <- prepare(db, sql, prepared),
@@ -35,7 +38,9 @@ defmodule Netsplit.Database.SQLite.Query do
     end
   end
 
-  @doc "Reads a snapshot as a test sees it. `sql` returns the query that does so."
+  @doc """
+  Reads a snapshot on a test's connection. `sql` is a query that returns the snapshot query.
+  """
   @spec snapshot(reference, String.t(), prepared) :: {term, prepared}
   def snapshot(db, sql, prepared) do
     # A transaction that has read no longer waits for the write lock, which the sandbox of the last

@@ -1,11 +1,13 @@
 defmodule Netsplit.Database.SQLite.Target do
-  @moduledoc "The file that connection options lead to, as Exqlite reads them. It has no server."
+  @moduledoc "Reads and rewrites the database file in Exqlite's connection options."
 
   alias Netsplit.Database.Target
 
   @memory ":memory:"
 
-  @doc "The database is the real path of the file, or `:memory:` if there is no file."
+  @doc """
+  Returns the target, whose `database` is the file's real path, or `:memory:` without a file.
+  """
   @spec of(keyword) :: Target.t()
   def of(options), do: %{addresses: [], database: options[:database] && file(options[:database])}
 
@@ -26,7 +28,10 @@ defmodule Netsplit.Database.SQLite.Target do
   @spec memory?(keyword) :: boolean
   def memory?(options), do: of(options).database == @memory
 
-  @doc "The lab's own connection shares the file, and nothing in it has to survive a power cut."
+  @doc """
+  Points the options at the target file. Uses normal locking, since the lab's connection shares
+  the file, and disables syncing, since the data is disposable.
+  """
   @spec put(keyword, Target.t()) :: keyword
   def put(options, %{database: file}) do
     options
@@ -38,7 +43,7 @@ defmodule Netsplit.Database.SQLite.Target do
   @spec rename(keyword, Path.t()) :: keyword
   def rename(env, file), do: env |> Keyword.delete(:url) |> Keyword.put(:database, file)
 
-  @doc "Asks a connection which file it has."
+  @doc "Returns SQL that selects the path of the connection's database file."
   @spec current_query() :: String.t()
   def current_query, do: "SELECT file FROM pragma_database_list WHERE name = 'main'"
 end

@@ -10,7 +10,7 @@ defmodule Netsplit.Drill.Script.Answers do
     answers
   end
 
-  @doc "A list that one node returned is an ordinary value."
+  @doc "Marks a single node's result, so that a list is not mistaken for per-node results."
   @spec of_one(value) :: value when value: term
   def of_one(answer) do
     if falsy_somewhere?(answer), do: Process.put({__MODULE__, answer}, false)
@@ -41,7 +41,8 @@ defmodule Netsplit.Drill.Script.Answers do
     value
   end
 
-  # A `for` over the nodes also gives a list of answers, which only its booleans give away.
+  # Whether the value is a list of per-node results that is empty or has a falsy entry. An
+  # unmarked list of booleans counts too, since a `for` over the nodes produces one.
   defp falsy_somewhere?(list) when length(list) >= 0,
     do: Process.get({__MODULE__, list}, false in list and Enum.all?(list, &is_boolean/1))
 

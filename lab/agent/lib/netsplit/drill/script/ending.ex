@@ -14,7 +14,7 @@ defmodule Netsplit.Drill.Script.Ending do
 
   @spec of(function) :: t
   def of(script) do
-    # A task whose node is killed in the middle of a call must not take the script with it.
+    # Trap exits, so that the script survives a task whose node is killed during a call.
     Process.flag(:trap_exit, true)
     script.()
     {:messages, messages} = Process.info(self(), :messages)
@@ -24,7 +24,8 @@ defmodule Netsplit.Drill.Script.Ending do
     kind, reason -> describe(kind, reason, __STACKTRACE__)
   end
 
-  # An exit of a task is the script's to handle. An exception, such as an assertion, is not lost.
+  # Whether a task died of an exception, such as a failed assertion, which must be reported. Plain
+  # exits are left to the script.
   defp crash?(reason), do: match?({_error, [{_, _, _, _} | _]}, reason)
 
   @spec failed(String.t(), [String.t()], map) :: t
@@ -34,7 +35,10 @@ defmodule Netsplit.Drill.Script.Ending do
   @spec invalid(String.t(), map) :: t
   def invalid(text, site), do: %{outcome: :invalid, text: text, line: site.line}
 
-  @doc "Raises the reason unchanged, so that a script can catch it. Uncaught, it means `ending`."
+  @doc """
+  Raises `reason` unchanged, so that a script can catch it. Records `ending` as the script's
+  outcome in case it does not.
+  """
   @spec raise_as(t, kind, term, Exception.stacktrace()) :: no_return
   def raise_as(ending, kind, reason, stack) do
     :ets.insert(__MODULE__, {reason, ending})

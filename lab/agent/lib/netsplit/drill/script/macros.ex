@@ -1,5 +1,7 @@
 defmodule Netsplit.Drill.Script.Macros do
-  @moduledoc "The steps and assertions that a drill file imports. As macros, they know their line."
+  @moduledoc """
+  The steps and assertions that a drill file imports. They are macros to capture the line.
+  """
 
   alias Netsplit.Drill.{Script, Text}
 
@@ -41,7 +43,8 @@ defmodule Netsplit.Drill.Script.Macros do
     requiring_node(quote(do: Script.wait_until(unquote_splicing(arguments))), closure, __CALLER__)
   end
 
-  # A condition without a variable, a helper or a step cannot depend on any node.
+  # Adds a runtime check for a forgotten `on`. A condition that uses no variable, helper or step
+  # cannot depend on any node.
   defp requiring_node(check, condition, caller) do
     parts = Enum.to_list(Macro.prewalker(condition))
     modules = for {:., _, [{:__aliases__, _, _} = module, _]} <- parts, do: module
@@ -110,7 +113,7 @@ defmodule Netsplit.Drill.Script.Macros do
         {name, Macro.var(name, nil)}
       end
 
-    # A `try` would hide the variables that a pattern binds.
+    # Showing variables on failure needs a `try`, which would hide those that a pattern binds.
     binds? = name not in [:assert, :refute] or Enum.any?(parts, &match?({:=, _, _}, &1))
     call = if binds?, do: call, else: showing(variables, call)
 
@@ -131,7 +134,8 @@ defmodule Netsplit.Drill.Script.Macros do
 
   defp ex_unit(name, arguments, caller), do: remote(name, arguments, caller)
 
-  # ExUnit shows the operands of these forms, and binds the variables of a match.
+  # Whether to leave the assertion to ExUnit, which shows the operands of these forms and binds
+  # the variables of a match.
   defp explained?({{:., _, [_module, _function]}, _, _}), do: true
 
   defp explained?({name, _, [_, _]}) when is_atom(name),

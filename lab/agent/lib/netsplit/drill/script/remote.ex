@@ -43,7 +43,8 @@ defmodule Netsplit.Drill.Script.Remote do
     Places.put(reply, :origin, Places.frame(stack))
   end
 
-  # Linked processes, locks, registrations and tables would end with this process.
+  # Keeps the process alive if it has links, locks, registrations or tables that would die with
+  # it.
   defp linger(caller) do
     Process.flag(:trap_exit, true)
     [links: links, monitored_by: monitors] = Process.info(self(), [:links, :monitored_by])

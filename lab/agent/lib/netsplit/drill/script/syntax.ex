@@ -11,7 +11,7 @@ defmodule Netsplit.Drill.Script.Syntax do
   @spec read(Macro.t(), pos_integer) :: map
   def read(body, line) do
     code = Macro.postwalk({:__block__, [], Source.forms(body)}, &statements/1)
-    # A last call in tail position would leave no line in a stack trace.
+    # Append `:ok`, because a tail call would leave no line in the stack trace.
     source = Source.source({:__block__, [], [code, :ok]}, line)
     %{expression: %{source | text: "steps", line: line}}
   end
@@ -35,7 +35,10 @@ defmodule Netsplit.Drill.Script.Syntax do
 
   defp statement(other), do: other
 
-  @doc "Imports the steps into a parsed file that has a script, and lists the nodes that each names."
+  @doc """
+  Adds the import of the step macros to a parsed file that has `steps`, and records which nodes
+  each script mentions.
+  """
   @spec link(map) :: map
   def link(%{prelude: prelude, blocks: drills} = file) do
     if Enum.any?(drills, & &1[:steps]) do

@@ -1,16 +1,16 @@
 defmodule Netsplit.Record.Fakes.Functions do
-  @moduledoc "What the code of a fake says about its functions."
+  @moduledoc "Statically analyses the side effects of a fake's functions."
 
   alias Netsplit.Race.Operations
   alias Netsplit.Record.Modules
 
   @typedoc """
-  A function `acts?` if it may leave a trace, such as a message or a new state. It is `pure?` if it
-  does not read any state either, and `only_ok?` if each clause ends in `:ok`.
+  `acts?`: may have a side effect, such as a message or a state change. `pure?`: has none, and
+  reads no state. `only_ok?`: every clause ends in `:ok`.
   """
   @type facts :: %{acts?: boolean, pure?: boolean, only_ok?: boolean}
 
-  # Their callbacks are a part of the application, and stand for nothing outside it.
+  # A module that implements a behaviour of these frameworks is application code, never a fake.
   @frameworks ~w(Ecto Plug Phoenix Oban Ash Spark Absinthe)
   @parts [__schema__: 1, __adapter__: 0, __mock_for__: 0, __protocol__: 1, spark_is: 0]
   @lifecycle ~w(start start_link stop init terminate code_change handle_call handle_cast handle_info
@@ -18,7 +18,7 @@ defmodule Netsplit.Record.Fakes.Functions do
   @standard [:elixir, :stdlib, :crypto, :logger, :decimal]
   @stateful [Process, Application, System, File, :application]
 
-  @doc "The functions that may stand for a provider. A schema, a plug and the like have none."
+  @doc "Returns the functions that may imitate a provider. Schemas, plugs and the like have none."
   @spec of(binary) :: [{{atom, arity}, facts}]
   def of(beam) do
     {:ok, {module, chunks}} = :beam_lib.chunks(beam, [:exports, :attributes])

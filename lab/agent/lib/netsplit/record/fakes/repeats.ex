@@ -1,7 +1,7 @@
 defmodule Netsplit.Record.Fakes.Repeats do
   @moduledoc """
-  Finds out what a fake makes of the same call twice, by trying it after the last test. A recorded
-  answer alone would let both calls of a race pass a guard that the provider has.
+  Tests how a fake handles a repeated call, after the last test. Replaying the recorded result
+  alone would let both calls of a race succeed where the provider rejects duplicates.
   """
 
   alias Netsplit.Fake
@@ -25,7 +25,10 @@ defmodule Netsplit.Record.Fakes.Repeats do
     :exit, _ -> nil
   end
 
-  @doc "The options of `Netsplit.Fake.stub/4`, or `:lock` for a function whose refusal another ends."
+  @doc """
+  Returns the `Netsplit.Fake.stub/4` options for each function, or `:lock` if it rejects repeats
+  until another function releases it.
+  """
   @spec try_all([{mfa, sample}]) :: %{mfa => keyword | :lock}
   def try_all(samples) do
     for {{module, _, _} = key, sample} <- samples,

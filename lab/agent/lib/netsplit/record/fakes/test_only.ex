@@ -4,9 +4,9 @@ defmodule Netsplit.Record.Fakes.TestOnly do
   alias Netsplit.Record.{Log, Modules}
 
   @doc """
-  Whether production cannot select the module: neither its configuration nor other code names it,
-  or `prod.exs` or `runtime.exs` names another implementation of its behaviour instead. Where
-  one configuration serves all environments, only its name tells.
+  Whether only tests use the module. False if `prod.exs` or `runtime.exs` mentions it. Otherwise
+  true if they select another implementation of its behaviour, if its name contains Fake, Stub or
+  Mock, or if neither `config.exs` nor other code mentions it.
   """
   @spec only?(module, [Modules.t()]) :: boolean
   def only?(module, own) do
@@ -24,7 +24,7 @@ defmodule Netsplit.Record.Fakes.TestOnly do
     end
   end
 
-  # The supervision tree may start a fake without selecting it.
+  # Skip the application module: it may start a fake that production never uses.
   defp sources(modules),
     do: for(%{path: path} = one <- modules, {:start, 2} not in one.exports, uniq: true, do: path)
 
@@ -41,7 +41,7 @@ defmodule Netsplit.Record.Fakes.TestOnly do
   defp behaviours(module),
     do: module.module_info(:attributes) |> Keyword.get_values(:behaviour) |> Enum.concat()
 
-  # An alias may shorten a name, so each of its endings counts.
+  # Whether the file mentions the module. Any suffix of the name counts, because of aliases.
   defp names?(file, module) do
     parts = String.split(inspect(module), ".")
 
