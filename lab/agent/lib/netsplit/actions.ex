@@ -67,7 +67,7 @@ defmodule Netsplit.Actions do
         find(options[:resource] || resource(subject), action)
 
       _ ->
-        find(resource(subject), chosen(subject) || options[:action] || {:primary, name})
+        find(resource(subject), subject_action(subject) || options[:action] || {:primary, name})
     end
   end
 
@@ -80,26 +80,32 @@ defmodule Netsplit.Actions do
 
   defp resource(other), do: other
 
-  defp chosen(%struct{action: action}) when struct in [Ash.Changeset, Ash.ActionInput], do: action
-  defp chosen(_subject), do: nil
+  defp subject_action(%struct{action: action}) when struct in [Ash.Changeset, Ash.ActionInput],
+    do: action
+
+  defp subject_action(_subject), do: nil
 
   defp find(resource, action) do
     with true <- resource?(resource) and not Ash.Resource.Info.embedded?(resource),
-         %{name: name} <- entity(resource, action),
+         %{name: name} <- action_definition(resource, action),
          do: {resource, name},
          else: (_ -> nil)
   end
 
-  defp entity(resource, {:primary, type}), do: Ash.Resource.Info.primary_action(resource, type)
-  defp entity(resource, name) when is_atom(name), do: Ash.Resource.Info.action(resource, name)
-  defp entity(_resource, action), do: action
+  defp action_definition(resource, {:primary, type}),
+    do: Ash.Resource.Info.primary_action(resource, type)
+
+  defp action_definition(resource, name) when is_atom(name),
+    do: Ash.Resource.Info.action(resource, name)
+
+  defp action_definition(_resource, action), do: action
 
   @doc """
   Resolves `function` to an action: by action name, or as a code interface of a domain or
   resource.
   """
-  @spec behind(module, atom) :: t | nil
-  def behind(module, function) do
+  @spec for_function(module, atom) :: t | nil
+  def for_function(module, function) do
     name = function |> Atom.to_string() |> String.trim_trailing("!") |> String.to_atom()
 
     found =
@@ -110,7 +116,7 @@ defmodule Netsplit.Actions do
   end
 
   defp interfaces(module) do
-    case kind(module) do
+    case spark_kind(module) do
       Ash.Resource ->
         for interface <- Ash.Resource.Info.interfaces(module), do: {module, interface}
 
@@ -129,7 +135,7 @@ defmodule Netsplit.Actions do
   def name({resource, action}), do: "#{inspect(resource)}.#{action}"
 
   @spec resource?(term) :: boolean
-  def resource?(module), do: kind(module) == Ash.Resource
+  def resource?(module), do: spark_kind(module) == Ash.Resource
 
   @doc "Whether this is a resource whose records are rows of a Repo."
   @spec stored?(term) :: boolean
@@ -138,7 +144,7 @@ defmodule Netsplit.Actions do
       Ash.Resource.Info.data_layer(module) in [AshPostgres.DataLayer, AshSqlite.DataLayer]
   end
 
-  defp kind(module) do
+  defp spark_kind(module) do
     if is_atom(module) and Code.ensure_loaded?(module) and
          function_exported?(module, :spark_is, 0),
        do: module.spark_is()

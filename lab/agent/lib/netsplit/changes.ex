@@ -13,10 +13,10 @@ defmodule Netsplit.Changes do
   alias Netsplit.Database.SQLite
   alias Netsplit.Race.Statement
 
-  @code "NS001"
-  @commands [:insert, :update, :delete, :merge]
+  @notice_code "NS001"
+  @write_commands [:insert, :update, :delete, :merge]
 
-  @writing [
+  @write_keyword_pairs [
     {"insert", "into"},
     {"insert", "or"},
     {"replace", "into"},
@@ -27,7 +27,7 @@ defmodule Netsplit.Changes do
   # The notice has level INFO, which is sent regardless of `client_min_messages`. The
   # `netsplit.t<oid>` setting limits it to one per statement and table. The functions go into the
   # current schema, because a new schema would look like a tenant.
-  @watch """
+  @install_triggers_sql """
   DO $watch$ DECLARE home text := quote_ident(coalesce(current_schema(), 'public')); BEGIN
     IF EXISTS (SELECT FROM pg_proc WHERE proname = 'netsplit_changed') THEN RETURN; END IF;
     EXECUTE format($f$ CREATE FUNCTION %s.netsplit_changed() RETURNS trigger LANGUAGE plpgsql AS $$
@@ -36,7 +36,7 @@ defmodule Netsplit.Changes do
         stamp := extract(epoch FROM statement_timestamp());
         IF current_setting('netsplit.t' || TG_RELID, true) IS DISTINCT FROM stamp THEN
           PERFORM set_config('netsplit.t' || TG_RELID, stamp, true);
-          RAISE INFO USING ERRCODE = '#{@code}', DETAIL = left(current_query(), 100), MESSAGE = (
+          RAISE INFO USING ERRCODE = '#{@notice_code}', DETAIL = left(current_query(), 100), MESSAGE = (
             SELECT CASE WHEN nspname = 'public' THEN '' ELSE nspname || '.' END || relname
             FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace
             WHERE c.oid = coalesce(pg_partition_root(TG_RELID), TG_RELID));
@@ -74,7 +74,7 @@ defmodule Netsplit.Changes do
   """
 
   # Only a volatile function can write.
-  @routines """
+  @volatile_routines_sql """
   SELECT lower(proname::text) FROM pg_proc p JOIN pg_namespace n ON n.oid = pronamespace
   WHERE provolatile = 'v' AND nspname !~ '^pg_' AND nspname <> 'information_schema'
     AND NOT EXISTS (SELECT FROM pg_depend WHERE classid = 'pg_proc'::regclass AND objid = p.oid AND deptype = 'e')
@@ -88,8 +88,8 @@ defmodule Netsplit.Changes do
   def watch(%{repo: repo}) do
     %{rows: rows} =
       Netsplit.Database.with_repo(Module.concat([repo]), fn repo ->
-        repo.query!(@watch, [], log: false, timeout: :infinity)
-        repo.query!(@routines, [], log: false)
+        repo.query!(@install_triggers_sql, [], log: false, timeout: :infinity)
+        repo.query!(@volatile_routines_sql, [], log: false)
       end)
 
     :persistent_term.put(__MODULE__, Enum.sort(Enum.uniq(routines() ++ Enum.concat(rows))))
@@ -109,7 +109,7 @@ defmodule Netsplit.Changes do
     pairs = Enum.zip(words, tl(words))
 
     Enum.any?(words, &(&1 == "truncate" or &1 in routines())) or
-      Enum.any?(pairs, &(&1 in @writing)) or
+      Enum.any?(pairs, &(&1 in @write_keyword_pairs)) or
       ("update" in words and "set" in words)
   end
 
@@ -121,10 +121,15 @@ defmodule Netsplit.Changes do
   @spec take(reply, String.t()) :: {[String.t()] | nil, reply} when reply: term
   def take(%{messages: messages, command: command, num_rows: count} = result, sql)
       when is_list(messages) do
-    {notices, others} = Enum.split_with(messages, &(&1[:code] == @code))
+    {notices, others} = Enum.split_with(messages, &(&1[:code] == @notice_code))
     # Compare the SQL, because Postgrex attaches a failed statement's notices to the next result.
-    tables = for %{message: name, detail: text} <- notices, same?(text, sql), uniq: true, do: name
-    changed? = tables != [] or (command in @commands and is_integer(count) and count > 0)
+    tables =
+      for %{message: name, detail: text} <- notices,
+          same_statement?(text, sql),
+          uniq: true,
+          do: name
+
+    changed? = tables != [] or (command in @write_commands and is_integer(count) and count > 0)
     {if(changed?, do: Enum.sort(tables)), %{result | messages: others}}
   end
 
@@ -140,7 +145,8 @@ defmodule Netsplit.Changes do
 
   def take(other, _sql), do: {nil, other}
 
-  defp same?(sent, sql), do: String.starts_with?(sql, sent) or String.starts_with?(sent, sql)
+  defp same_statement?(sent, sql),
+    do: String.starts_with?(sql, sent) or String.starts_with?(sent, sql)
 
   @doc """
   Returns the SQL that a DBConnection callback runs, or nil if the callback cannot change rows. A

@@ -34,7 +34,7 @@ defmodule Netsplit.Drill do
   def bind(%{variables: variables}), do: Program.bind(variables)
 
   @spec calls(%{calls: [map]}) :: [map]
-  def calls(%{calls: calls}), do: Calls.make(calls)
+  def calls(%{calls: calls}), do: Calls.run_all(calls)
 
   @spec write(%{i: integer, timeoutMs: timeout}) :: map
   def write(%{i: i, timeoutMs: timeout}), do: Program.write(i, timeout)

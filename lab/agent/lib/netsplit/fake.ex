@@ -14,7 +14,7 @@ defmodule Netsplit.Fake do
   """
   @type t :: %{options: keyword, usual: {term} | nil, pure?: boolean, replayed?: boolean}
 
-  @inside :netsplit_in_fake
+  @in_fake_key :netsplit_in_fake
 
   @doc """
   Replaces the function with `answer` on all nodes until the schedule ends. Its calls count as
@@ -124,28 +124,31 @@ defmodule Netsplit.Fake do
     recorded = if Stubs.recorded?(), do: Pause.get(__MODULE__, %{})[key]
     fake = Pause.get_in_run({__MODULE__, key}, recorded)
 
-    if fake == nil or Process.put(@inside, true) do
+    if fake == nil or Process.put(@in_fake_key, true) do
       run.()
     else
       try do
-        cross(Effects.side(), fake, key, arguments, run)
+        dispatch_call(Effects.side(), fake, key, arguments, run)
       after
-        Process.delete(@inside)
+        Process.delete(@in_fake_key)
       end
     end
   end
 
-  defp cross(nil, %{answer: answer}, _key, arguments, _run), do: apply(answer, arguments)
-  defp cross(nil, _fake, _key, _arguments, run), do: run.()
+  defp dispatch_call(nil, %{answer: answer}, _key, arguments, _run), do: apply(answer, arguments)
+  defp dispatch_call(nil, _fake, _key, _arguments, run), do: run.()
 
-  defp cross(side, %{options: options} = fake, key, arguments, run) do
+  defp dispatch_call(side, %{options: options} = fake, key, arguments, run) do
     crossing = Outside.call(Tuple.to_list(key) ++ [arguments], options[:counts])
     ask = fn -> Effects.replay(outcome(side, fake, crossing, run), side, crossing.meaning) end
 
-    Effects.through(side, crossing, & &1, fn ->
+    Effects.track_call(side, crossing, & &1, fn ->
       case Keyword.fetch(options, :repeated) do
-        {:ok, refusal} -> if Effects.first?(side, {key, arguments}), do: ask.(), else: refusal
-        :error -> ask.()
+        {:ok, refusal} ->
+          if Effects.first_to_request?(side, {key, arguments}), do: ask.(), else: refusal
+
+        :error ->
+          ask.()
       end
     end)
   end
@@ -154,40 +157,40 @@ defmodule Netsplit.Fake do
     {module, name, arity} = crossing.key
 
     if answer == Function.capture(module, name, arity),
-      do: live(crossing, run),
+      do: run_real_fake(crossing, run),
       else:
-        {:returned, Effects.stubbed(meaning.name, fn -> apply(answer, crossing.arguments) end)}
+        {:returned, Effects.call_stub(meaning.name, fn -> apply(answer, crossing.arguments) end)}
   end
 
   defp outcome(_side, %{replayed?: false}, _crossing, run), do: {:returned, run.()}
 
   defp outcome(side, fake, crossing, run) do
-    case {Stubs.recorded(side, crossing), fake} do
+    case {Stubs.next_recorded_result(side, crossing), fake} do
       {nil, %{pure?: true}} -> {:returned, run.()}
       {nil, %{usual: {answer}}} -> {:returned, answer}
-      {nil, _} -> live(crossing, run)
+      {nil, _} -> run_real_fake(crossing, run)
       {recorded, _} -> recorded
     end
   end
 
   # Runs the fake itself, when no result was recorded. If its process is not running, retries with
   # a fresh one. That process has no state, so only a successful result is trusted.
-  defp live(%{key: {module, _, _}, meaning: meaning}, run) do
+  defp run_real_fake(%{key: {module, _, _}, meaning: meaning}, run) do
     {:returned, run.()}
   catch
     kind, reason ->
       with true <- match?({:noproc, _}, reason) and meaning.kind != :reads,
-           {:ok, answer} <- anew(module, run),
+           {:ok, answer} <- run_with_fresh_process(module, run),
            false <- Answer.refusal?(answer) do
         {:returned, answer}
       else
         _ ->
-          Effects.unanswered(meaning.name)
+          Effects.note_unanswered(meaning.name)
           :erlang.raise(kind, reason, __STACKTRACE__)
       end
   end
 
-  defp anew(module, run) do
+  defp run_with_fresh_process(module, run) do
     {:ok, pid} = start(module)
     Process.unlink(pid)
 

@@ -15,8 +15,8 @@ defmodule Netsplit.Fence do
   @type needs :: %{target => pos_integer}
 
   # A boot lasts this long past the application's start, since clients connect after `init/1`.
-  @boot_tail 1_000
-  @handshake 300
+  @boot_grace_ms 1_000
+  @handshake_ms 300
 
   @spec install(%{
           writable: [Path.t()],
@@ -64,7 +64,7 @@ defmodule Netsplit.Fence do
       try do
         start.()
       after
-        put(:boot_ends, now() + @boot_tail)
+        put(:boot_ends, now() + @boot_grace_ms)
       end
     else
       start.()
@@ -108,31 +108,31 @@ defmodule Netsplit.Fence do
     needs = get(:needs)
 
     cond do
-      Process.get(__MODULE__) == :exempt or passes?(target) ->
+      Process.get(__MODULE__) == :exempt or permitted?(target) ->
         :permitted
 
       needs == nil and local? ->
-        need(target, count({:used, target}))
+        report_need(target, count({:used, target}))
         :boot
 
       needs != nil and booting?() and count({:used, target}) <= Map.get(needs, target, 0) ->
         :boot
 
       true ->
-        meet(target)
+        block(target)
     end
   end
 
   @doc "Whether the target is permitted, or a function named by `--explore-with` is being tried."
-  @spec passes?(target) :: boolean
-  def passes?(target) do
+  @spec permitted?(target) :: boolean
+  def permitted?(target) do
     passing? = get(:trial) == :passing and not booting?()
     if passing?, do: Control.emit(:fence_passed, target)
     passing? or get({:permitted, target}) == true
   end
 
-  @spec meet(target) :: :refused
-  def meet(target) do
+  @spec block(target) :: :refused
+  def block(target) do
     if get(:trial) == :idle, do: put({:background, target}, true)
 
     unless get({:background, target}) || get(:needs) == nil,
@@ -143,8 +143,8 @@ defmodule Netsplit.Fence do
   end
 
   @doc "Notes a socket that a boot has connected, or the port of a program that it has started."
-  @spec opened(term, target) :: true
-  def opened(socket, target), do: put({:socket, socket}, target)
+  @spec track_boot_socket(term, target) :: true
+  def track_boot_socket(socket, target), do: put({:socket, socket}, target)
 
   @doc """
   Whether data may be sent on a socket or port. If the whole workload is generated, one opened
@@ -160,7 +160,7 @@ defmodule Netsplit.Fence do
         true
 
       get(:needs) == nil ->
-        count({:used, target}) > 1 or need(target, 1) == :ok
+        count({:used, target}) > 1 or report_need(target, 1) == :ok
 
       get(:trial) == :idle and get(:called?) == nil ->
         put({:busy, target}, true)
@@ -172,11 +172,12 @@ defmodule Netsplit.Fence do
         count({:used, target}) > 0
 
       true ->
-        passes?(target) or meet(target) != :refused
+        permitted?(target) or block(target) != :refused
     end
   end
 
-  defp need(target, count), do: Control.emit(:fence_needed, %{target: target, count: count})
+  defp report_need(target, count),
+    do: Control.emit(:fence_needed, %{target: target, count: count})
 
   @doc """
   Sets the mode for the next trial of `--explore`. In `:idle`, blocked accesses count as
@@ -184,7 +185,7 @@ defmodule Netsplit.Fence do
   """
   @spec rehearse(:idle | :fenced | :passing) :: true
   def rehearse(trial) do
-    if needs?() and not starting?(), do: await_boot()
+    if boot_has_needs?() and not starting?(), do: await_boot()
     unless starting?(), do: put(:boot_ends, now())
     if trial != :idle, do: put(:called?, true)
     put(:trial, trial)
@@ -197,7 +198,7 @@ defmodule Netsplit.Fence do
         :ok
 
       Enum.all?(get(:needs), fn {target, count} -> (get({:used, target}) || 0) >= count end) ->
-        Process.sleep(@handshake)
+        Process.sleep(@handshake_ms)
 
       true ->
         with :ok <- Process.sleep(20), do: await_boot()
@@ -205,8 +206,8 @@ defmodule Netsplit.Fence do
   end
 
   @doc "Whether the first boot accessed anything outside the node."
-  @spec needs?() :: boolean
-  def needs?, do: get(:needs) not in [nil, %{}]
+  @spec boot_has_needs?() :: boolean
+  def boot_has_needs?, do: get(:needs) not in [nil, %{}]
 
   @doc "Returns and clears the first target that was blocked since the last call."
   @spec take_met() :: target | nil

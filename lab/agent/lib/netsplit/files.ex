@@ -29,14 +29,16 @@ defmodule Netsplit.Files do
           large: %{files: pos_integer, bytes: pos_integer}
         }
 
-  @variable "NETSPLIT_FILES"
+  @layout_env_var "NETSPLIT_FILES"
   @max_links 40
 
   @doc "Reads the layout from the environment, and enters the project's directory in the copy."
   @spec install() :: :ok
   def install do
-    layout = @variable |> System.fetch_env!() |> Base.decode64!() |> :erlang.binary_to_term()
-    System.delete_env(@variable)
+    layout =
+      @layout_env_var |> System.fetch_env!() |> Base.decode64!() |> :erlang.binary_to_term()
+
+    System.delete_env(@layout_env_var)
     :persistent_term.put(__MODULE__, layout)
     Copy.start()
     :ok = :code.ensure_modules_loaded([Path, File.Stat, String, Enum, List, :filename, :unicode])
@@ -46,7 +48,7 @@ defmodule Netsplit.Files do
     # Rewrite paths in environment variables, so that NIFs and external programs use the copy too.
     for {name, value} <- System.get_env(),
         name != "HOME" and not String.contains?(value, ":"),
-        copy = moved(value),
+        copy = redirect_if_path(value),
         copy != value,
         do: System.put_env(name, copy)
 
@@ -59,9 +61,10 @@ defmodule Netsplit.Files do
 
   @doc "Maps a path in the copy or a mirror back to the real path. Other paths are unchanged."
   @spec real(Path.t()) :: Path.t()
-  def real(path), do: in_copy(path) || path
+  def real(path), do: strip_copy_prefix(path) || path
 
-  defp in_copy(path), do: Enum.find_value([layout().tree | mirrors()], &inside(path, &1))
+  defp strip_copy_prefix(path),
+    do: Enum.find_value([layout().tree | mirrors()], &strip_directory(path, &1))
 
   defp mirrors, do: [layout().mirror | List.wrap(layout()[:sibling])]
 
@@ -72,7 +75,7 @@ defmodule Netsplit.Files do
   def file(_list_dir, [name], original) do
     # The first call creates the directory, or finds that the name is invalid.
     with {:ok, _} <- original.(name) do
-      with path when is_binary(path) <- copied(:filename.flatten(name)),
+      with path when is_binary(path) <- real_path_if_copied(:filename.flatten(name)),
            do: Copy.fetch_entries(path)
 
       original.(name)
@@ -86,21 +89,21 @@ defmodule Netsplit.Files do
     # Keep dependency paths in the mirror: an external program cannot trigger copying on demand.
     others = Enum.map_join(lazy, "|", &Regex.escape(&1 <> "/"))
     paths = Regex.compile!("#{Regex.escape(mirror)}(?!#{others})")
-    mirrored = &String.replace(moved(&1), mirrors(), mirror)
+    mirrored = &String.replace(redirect_if_path(&1), mirrors(), mirror)
     own = &if(is_binary(&1), do: Regex.replace(paths, mirrored.(&1), fn _ -> tree end), else: &1)
     options = Enum.map(options, &with({:cd, directory} <- &1, do: {:cd, own.(directory)}))
     original.(own.(command), Enum.map(arguments, own), options)
   end
 
   # If the string is the real path of one of the user's files, returns the path of its copy.
-  defp moved("/" <> _ = text),
+  defp redirect_if_path("/" <> _ = text),
     do:
-      if(real(text) != text or entered(text) == nil or socket?(text),
+      if(real(text) != text or resolve_if_guarded(text) == nil or socket?(text),
         do: text,
         else: redirect(text)
       )
 
-  defp moved(text), do: text
+  defp redirect_if_path(text), do: text
 
   # A PostgreSQL socket is configured by its directory, so that counts as a socket too.
   defp socket?(path) do
@@ -111,7 +114,7 @@ defmodule Netsplit.Files do
   end
 
   defp redirect(name) do
-    with path when is_binary(path) <- copied(name),
+    with path when is_binary(path) <- real_path_if_copied(name),
          _ = Copy.fetch(path),
          :absolute <- :filename.pathtype(name) do
       slash = if text(name) |> String.ends_with?("/"), do: "/", else: ""
@@ -123,11 +126,11 @@ defmodule Netsplit.Files do
   end
 
   # Returns the real path of `name` if this VM should use a copy of it, or else nil.
-  defp copied(name) do
+  defp real_path_if_copied(name) do
     with text when is_binary(text) and text != "" <- text(name),
          absolute when is_binary(absolute) <- absolute(text) do
-      copy = in_copy(Path.expand(absolute))
-      if copy, do: if(not code?(copy), do: copy), else: entered(absolute)
+      copy = strip_copy_prefix(Path.expand(absolute))
+      if copy, do: if(not compiled_code?(copy), do: copy), else: resolve_if_guarded(absolute)
     else
       _ -> nil
     end
@@ -135,7 +138,7 @@ defmodule Netsplit.Files do
 
   # Follows symlinks, and returns the resulting path if it passes through a guarded directory, as
   # `$PWD/../shared` does. Otherwise returns nil.
-  defp entered(absolute) do
+  defp resolve_if_guarded(absolute) do
     if not within?(Path.expand(absolute), layout().real) do
       path = walk("/", tl(Path.split(absolute)), @max_links)
       if path && not within?(path, layout().real), do: path
@@ -168,12 +171,12 @@ defmodule Netsplit.Files do
   defp absolute(path), do: with({:ok, cwd} <- :prim_file.get_cwd(), do: "#{cwd}/#{path}")
 
   # Compiled modules are not copied: all VMs read them from the code path.
-  defp code?(path),
+  defp compiled_code?(path),
     do:
       Enum.any?(Path.split(path), &(&1 in ["ebin", "consolidated"])) and
         within?(path, layout().lazy)
 
-  defp inside(path, tree) do
+  defp strip_directory(path, tree) do
     size = byte_size(tree)
     if String.starts_with?(path, tree <> "/"), do: binary_part(path, size, byte_size(path) - size)
   end

@@ -129,8 +129,8 @@ defmodule Netsplit.Outside do
   Calls `fun` with whether this is the outermost external call, so that a mail sent through an
   HTTP stub counts as one effect.
   """
-  @spec once((boolean -> result)) :: result when result: term
-  def once(fun) do
+  @spec track_nesting((boolean -> result)) :: result when result: term
+  def track_nesting(fun) do
     inside? = Process.put(__MODULE__, true) == true
 
     try do

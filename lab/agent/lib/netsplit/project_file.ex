@@ -13,7 +13,7 @@ defmodule Netsplit.ProjectFile do
   def compile do
     with {:ok, text} <- File.read(@name),
          {:ok, {:defmodule, at, [name, [do: body]]}} <- Code.string_to_quoted(text),
-         {[_], forms} <- Enum.split_with(Netsplit.Source.forms(body), &use?/1),
+         {[_], forms} <- Enum.split_with(Netsplit.Source.forms(body), &use_mix_project?/1),
          true <- Enum.all?(forms, &constant?/1) do
       options = Code.compiler_options(ignore_module_conflict: true)
       forms = [quote(do: @compile({:autoload, false})) | forms]
@@ -41,7 +41,7 @@ defmodule Netsplit.ProjectFile do
     Mix.Project.__after_compile__(%{__ENV__ | module: module, file: Path.expand(@name)}, code)
   end
 
-  defp use?(form), do: match?({:use, _, [{:__aliases__, _, [:Mix, :Project]}]}, form)
+  defp use_mix_project?(form), do: match?({:use, _, [{:__aliases__, _, [:Mix, :Project]}]}, form)
 
   @doc "Whether a form in a module body compiles to the same code regardless of place and time."
   @spec constant?(Macro.t()) :: boolean

@@ -14,7 +14,7 @@ defmodule Netsplit.Reach do
   """
   @spec describe(%{former: [%{path: Path.t(), text: String.t()}]}) :: map
   def describe(%{former: former}) do
-    modules = Netsplit.Node.modules() |> in_parallel(&compiled/1) |> Enum.concat()
+    modules = Netsplit.Node.modules() |> in_parallel(&describe_module/1) |> Enum.concat()
     {tests, scripts} = test_files()
     paths = Enum.uniq(for(%{path: path} <- modules, path =~ ~r/\.exs?$/, do: path) ++ scripts)
     former = read(%{files: former})
@@ -23,10 +23,10 @@ defmodule Netsplit.Reach do
 
     %{
       modules: Enum.map(modules, &only_own(&1, own)),
-      files: in_parallel(Enum.uniq(paths ++ tests), &written/1),
+      files: in_parallel(Enum.uniq(paths ++ tests), &describe_source/1),
       former: former,
       tests: tests,
-      configured: configured(own),
+      configured: modules_in_config(own),
       starts: for(name <- own_applications(), {module, _} <- [mod(name)], do: inspect(module))
     }
   end
@@ -42,7 +42,7 @@ defmodule Netsplit.Reach do
   defp in_parallel(items, fun),
     do: for({:ok, result} <- Task.async_stream(items, fun, timeout: :infinity), do: result)
 
-  defp compiled(module) do
+  defp describe_module(module) do
     for {_, beam, _} <- [:code.get_object_code(module)] do
       key = {:erlang.md5(beam), Compiled.module_info(:md5)}
       found = Cache.fetch("#{module}.reach", key, fn -> Compiled.read(beam) end)
@@ -59,7 +59,7 @@ defmodule Netsplit.Reach do
     Modules.relative(Path.expand(path, directory || File.cwd!()))
   end
 
-  defp written(path) do
+  defp describe_source(path) do
     text = with {:ok, text} <- File.read(path), do: text, else: (_ -> "")
     key = {:erlang.md5(text), Written.module_info(:md5)}
     name = "#{Base.encode16(:erlang.md5(path))}.written"
@@ -102,7 +102,7 @@ defmodule Netsplit.Reach do
 
   defp routes(_kind, _module), do: []
 
-  defp configured(own) do
+  defp modules_in_config(own) do
     for {application, _, _} <- Application.loaded_applications(),
         {key, value} <- Application.get_all_env(application),
         modules = for(atom <- atoms(value), inspect(atom) in own, do: inspect(atom)),

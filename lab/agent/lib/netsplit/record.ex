@@ -5,7 +5,14 @@ defmodule Netsplit.Record do
   alias Netsplit.Record.{Actions, Callers, Calls, Check, Fakes, Log, Modules, State, Writes}
   alias Netsplit.Record.{Plugs, Requests}
 
-  @clients [Ecto.Adapters.SQL, Oban, Oban.Worker, Ash, Ash.CodeInterface, AshPhoenix.Form]
+  @database_clients [
+    Ecto.Adapters.SQL,
+    Oban,
+    Oban.Worker,
+    Ash,
+    Ash.CodeInterface,
+    AshPhoenix.Form
+  ]
 
   @doc "Runs before the application starts. Returns the modules that cannot be recorded."
   @spec start(%{directory: Path.t(), scratches: [map], maxSnapshotBytes: pos_integer}) :: [
@@ -21,7 +28,10 @@ defmodule Netsplit.Record do
 
     repos = for %{repos: names} <- scratches, name <- names, do: Module.concat([name])
     {others, vendored} = modules(repos)
-    reaching = Modules.reaching(others ++ vendored, @clients ++ repos) -- vendored
+
+    reaching =
+      Modules.transitive_callers(others ++ vendored, @database_clients ++ repos) -- vendored
+
     :persistent_term.put(__MODULE__, {repos, others})
     Writes.init(others, vendored, repos)
     Check.init(Enum.map(reaching, & &1.module))
@@ -60,7 +70,7 @@ defmodule Netsplit.Record do
       |> Enum.split_with(&(not Modules.vendored?(&1)))
 
   defp wrap(%{module: module, exports: exports}) do
-    functions = Enum.filter(exports, &Modules.plain?(elem(&1, 0)))
+    functions = Enum.filter(exports, &Modules.ordinary_name?(elem(&1, 0)))
     if functions != [], do: Patch.wrap(module, functions, {Calls, :application})
     []
   rescue
@@ -136,12 +146,12 @@ defmodule Netsplit.Record do
   def trace({:on_module, code, _}, env) do
     file = ["code", "#{env.module}.beam"]
     Log.write(file, code)
-    Fakes.offer(env.module, Log.path(file))
+    Fakes.add_candidate(env.module, Log.path(file))
     :ok
   end
 
   # `mix test` disables debug info, which is needed to wrap a fake defined in a test file.
   def trace(:start, _env), do: Code.put_compiler_option(:debug_info, true)
-  def trace({:remote_function, _, m, f, arity}, env), do: Plugs.called({m, f, arity}, env)
+  def trace({:remote_function, _, m, f, arity}, env), do: Plugs.wrap_if_plug({m, f, arity}, env)
   def trace(_event, _env), do: :ok
 end

@@ -10,7 +10,7 @@ defmodule Netsplit.Request do
   @test_body "--plug_conn_test--"
   @test_type {"content-type", "multipart/mixed; boundary=plug_conn_test"}
   # These `conn.private` keys are not recorded, because `run/4` and the plugs set them.
-  @rebuilt ~w(plug_session plug_session_fetch plug_session_info plug_skip_csrf_protection
+  @unrecorded_private_keys ~w(plug_session plug_session_fetch plug_session_info plug_skip_csrf_protection
               phoenix_recycled before_send)a
 
   @doc """
@@ -60,7 +60,7 @@ defmodule Netsplit.Request do
       headers: present.(conn.req_headers -- [@test_type]),
       session: conn.private[:plug_session],
       assigns: present.(conn.assigns),
-      private: present.(Map.drop(conn.private, @rebuilt)),
+      private: present.(Map.drop(conn.private, @unrecorded_private_keys)),
       remote_ip: if(conn.remote_ip != {127, 0, 0, 1}, do: conn.remote_ip),
       secret_key_base: conn.secret_key_base
     ]
@@ -84,7 +84,7 @@ defmodule Netsplit.Request do
   """
   @spec answer(term) :: answer | term
   def answer(%{__struct__: Plug.Conn, status: status} = conn) do
-    tag = if refuses?(conn), do: :error, else: :ok
+    tag = if error_response?(conn), do: :error, else: :ok
 
     case Plug.Conn.get_resp_header(conn, "location") do
       [location] when status in 300..399 -> {tag, reason(status), URI.parse(location).path || "/"}
@@ -105,7 +105,7 @@ defmodule Netsplit.Request do
 
   # The status is not enough: HTML apps report errors with a flash or by re-rendering the form,
   # and some APIs with status 200.
-  defp refuses?(conn) do
+  defp error_response?(conn) do
     flash = conn.assigns[:flash] || conn.private[:phoenix_flash] || %{}
 
     conn.status in 400..599 or is_map_key(flash, "error") or

@@ -53,12 +53,12 @@ defmodule Netsplit.Steps do
   @doc "Restarts the application on both nodes, and runs one test. See `lab/history/steps.ts`."
   @spec trial(%{id: String.t(), placement: map}) :: map
   def trial(%{id: id, placement: placement}) do
-    Restart.afresh()
+    Restart.restart_clean()
     # A broadcast is lost for good if the nodes have not yet found each other's subscribers.
     Process.sleep(div(placement.pauseMs, 4))
     masters = Restart.masters()
     State.on_both(fn -> State.put(:shared, placement.shared) end)
-    run = Suite.again(id, placement)
+    run = Suite.rerun(id, placement)
     State.on_both(fn -> State.put(:shared, []) end)
     now = Restart.masters()
 

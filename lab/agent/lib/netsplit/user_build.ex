@@ -12,7 +12,7 @@ defmodule Netsplit.UserBuild do
   alias Netsplit.{Cache, Files}
 
   @manifest ".mix/compile.elixir"
-  @reads_surroundings ~w(__DIR__ __ENV__.file File.cwd Path.expand Path.absname
+  @environment_reads ~w(__DIR__ __ENV__.file File.cwd Path.expand Path.absname
                          System.get_env System.fetch_env)
 
   @doc "Copies the user's build, unless the lab has one or the user's is missing or unsupported."
@@ -43,14 +43,14 @@ defmodule Netsplit.UserBuild do
   defp copy(theirs, ours, directory) do
     [from, to] = for build <- [theirs, ours], do: &Path.join(build, &1)
     stored = read!(from.(@manifest))
-    manifest = :erlang.binary_to_term(move(stored))
+    manifest = :erlang.binary_to_term(relocate_paths(stored))
     for name <- ~w(ebin .mix), do: File.mkdir_p!(to.(name))
 
     sources =
       mark_stale(elem(manifest, 2), fn source, modules ->
         files = for module <- modules, do: "ebin/#{module}.beam"
-        beams = Enum.map(files, &move_module(from.(&1)))
-        stale? = nil in beams or reads_surroundings?(Path.expand(source, directory))
+        beams = Enum.map(files, &relocate_module(from.(&1)))
+        stale? = nil in beams or reads_environment?(Path.expand(source, directory))
         if not stale?, do: Enum.zip_with(files, beams, &File.write!(to.(&1), &2))
         stale?
       end)
@@ -59,7 +59,7 @@ defmodule Netsplit.UserBuild do
     # file.
     [scm, app] = ["#{@manifest}_scm", "ebin/#{Path.basename(ours)}.app"]
     for name <- [scm, app], do: File.write!(to.(name), read!(from.(name)))
-    File.touch!(to.(scm), modified(from.(scm)))
+    File.touch!(to.(scm), mtime(from.(scm)))
     # Backdate the `.app` file so that Mix regenerates it, since it contains the user's paths.
     File.touch!(to.(app), {{2000, 1, 1}, {0, 0, 0}})
 
@@ -68,7 +68,7 @@ defmodule Netsplit.UserBuild do
     # Abort if the user recompiled during the copy.
     ^stored = read!(from.(@manifest))
     Cache.write(to.(@manifest), :erlang.term_to_binary(put_elem(manifest, 2, sources)))
-    File.touch!(to.(@manifest), modified(from.(@manifest)))
+    File.touch!(to.(@manifest), mtime(from.(@manifest)))
   end
 
   # Marks a source as stale by setting its size to -1. Older manifests use a list instead of a
@@ -84,22 +84,22 @@ defmodule Netsplit.UserBuild do
     if modules == [] or stale?.(path, modules), do: put_elem(record, size_at, -1), else: record
   end
 
-  defp reads_surroundings?(file) do
+  defp reads_environment?(file) do
     case File.read(file) do
-      {:ok, text} -> String.contains?(text, @reads_surroundings)
+      {:ok, text} -> String.contains?(text, @environment_reads)
       {:error, _} -> true
     end
   end
 
-  defp move_module(file) do
+  defp relocate_module(file) do
     with {:ok, beam} <- :prim_file.read_file(file),
          {:ok, _, chunks} <- :beam_lib.all_chunks(beam),
          %{~c"CInf" => info, ~c"Dbgi" => debug, ~c"Attr" => attributes} = all <- Map.new(chunks),
          # Require a module that was compiled in this project's directory, with debug info.
-         true <- move(info) != info and not String.ends_with?(debug, "none"),
+         true <- relocate_paths(info) != info and not String.ends_with?(debug, "none"),
          constants = [attributes, all[~c"StrT"] | literals(all[~c"LitT"])],
-         false <- Enum.any?(constants, &names_directory?/1),
-         {:ok, moved} <- :beam_lib.build_module(Enum.map(chunks, &move_chunk/1)) do
+         false <- Enum.any?(constants, &contains_project_path?/1),
+         {:ok, moved} <- :beam_lib.build_module(Enum.map(chunks, &relocate_chunk/1)) do
       moved
     else
       _ -> nil
@@ -109,14 +109,16 @@ defmodule Netsplit.UserBuild do
   # Whether a constant contains a path under the project's top-level directory, since `..` may
   # have led out of the project. Source file paths, as embedded by `Logger` and Ecto, are
   # harmless.
-  defp names_directory?(bytes) do
+  defp contains_project_path?(bytes) do
     tops = for root <- Files.layout().roots, do: Path.join(Enum.take(Path.split(root), 2))
     rest = replace_paths(bytes, &if(Path.extname(&1) in ~w(.ex .eex .heex), do: "", else: &1))
     String.contains?(rest, Files.layout().roots ++ Enum.map(tops, &(&1 <> "/")))
   end
 
-  defp move_chunk({~c"LitT" = id, <<size::32, _::binary>> = chunk}) do
-    terms = for term <- literals(chunk), new = move(term), do: [<<byte_size(new)::32>>, new]
+  defp relocate_chunk({~c"LitT" = id, <<size::32, _::binary>> = chunk}) do
+    terms =
+      for term <- literals(chunk), new = relocate_paths(term), do: [<<byte_size(new)::32>>, new]
+
     table = IO.iodata_to_binary([<<length(terms)::32>> | terms])
 
     if size == 0,
@@ -124,8 +126,10 @@ defmodule Netsplit.UserBuild do
       else: {id, <<byte_size(table)::32>> <> :zlib.compress(table)}
   end
 
-  defp move_chunk({id, term}) when id in [~c"CInf", ~c"Dbgi", ~c"Attr"], do: {id, move(term)}
-  defp move_chunk(other), do: other
+  defp relocate_chunk({id, term}) when id in [~c"CInf", ~c"Dbgi", ~c"Attr"],
+    do: {id, relocate_paths(term)}
+
+  defp relocate_chunk(other), do: other
 
   defp literals(nil), do: []
 
@@ -137,12 +141,12 @@ defmodule Netsplit.UserBuild do
 
   # Rewrites paths without decoding the term, to get exactly the bytes that the compiler would
   # write. A module's MD5 depends on them, and a deploy drill compares MD5s between versions.
-  defp move(<<131, 80, _size::32, compressed::binary>>) do
-    term = move(:zlib.uncompress(compressed))
+  defp relocate_paths(<<131, 80, _size::32, compressed::binary>>) do
+    term = relocate_paths(:zlib.uncompress(compressed))
     <<131, 80, byte_size(term)::32>> <> :zlib.compress(term)
   end
 
-  defp move(term), do: replace_paths(term, &(Files.layout().mirror <> &1))
+  defp relocate_paths(term), do: replace_paths(term, &(Files.layout().mirror <> &1))
 
   # In the external term format, 109 starts a binary and 107 a charlist.
   defp replace_paths(bytes, replace) do
@@ -169,7 +173,7 @@ defmodule Netsplit.UserBuild do
     bytes
   end
 
-  defp modified(file) do
+  defp mtime(file) do
     {:ok, info} = :prim_file.read_file_info(file, time: :posix)
     File.Stat.from_record(info).mtime
   end

@@ -22,11 +22,17 @@ defmodule Mix.Netsplit.Command do
           :binary,
           packet: 4,
           busy_limits_port: :disabled,
-          args: [priv("run.sh"), bytes(node), priv("dist/cli.js") | Enum.map(args, &bytes/1)],
-          env: [@under_mix, Input.variable() | Enum.map(@set_by_erl, &{&1, false})]
+          args: [
+            priv("run.sh"),
+            raw_bytes(node),
+            priv("dist/cli.js") | Enum.map(args, &raw_bytes/1)
+          ],
+          env: [@under_mix, Input.relay_env_var() | Enum.map(@set_by_erl, &{&1, false})]
         ])
 
-      with {:os_pid, pid} <- Port.info(port, :os_pid), do: Guard.tell(guard, "watch #{pid}")
+      with {:os_pid, pid} <- Port.info(port, :os_pid),
+           do: Guard.send_request(guard, "watch #{pid}")
+
       {status, input} = await(port, guard, :unused, 0)
       Guard.close(guard)
       Input.close(input)
@@ -52,11 +58,11 @@ defmodule Mix.Netsplit.Command do
         await(port, guard, input, if_ok)
 
       {Signals, :sigquit} ->
-        Guard.tell(guard, "signal INT")
+        Guard.send_request(guard, "signal INT")
         await(port, guard, input, 130)
 
       {Signals, :sigterm} ->
-        Guard.tell(guard, "signal TERM")
+        Guard.send_request(guard, "signal TERM")
         await(port, guard, input, 143)
 
       {Signals, :sigtstp} ->
@@ -65,7 +71,7 @@ defmodule Mix.Netsplit.Command do
     after
       # Poll for terminal resizes, because not every supported OTP version reports SIGWINCH.
       @resize_interval ->
-        Guard.tell(guard, "resize")
+        Guard.send_request(guard, "resize")
         await(port, guard, input, if_ok)
     end
   end
@@ -74,12 +80,12 @@ defmodule Mix.Netsplit.Command do
   # name.
   defp priv(file) do
     root = __MODULE__ |> :code.which() |> :filename.dirname() |> :filename.dirname()
-    Path.join([bytes(to_string(root)), "priv", file])
+    Path.join([raw_bytes(to_string(root)), "priv", file])
   end
 
   # Undoes the VM's Latin-1 decoding of arguments and paths under LANG=C. Arguments from a Mix
   # alias are already correct.
-  defp bytes(text) do
+  defp raw_bytes(text) do
     with :latin1 <- :file.native_name_encoding(),
          raw when is_binary(raw) <- :unicode.characters_to_binary(text, :utf8, :latin1),
          true <- String.valid?(raw) do

@@ -6,20 +6,21 @@ defmodule Mix.Netsplit.Guard do
   def open(script) do
     options = [:nouse_stdio, :exit_status, args: [script, System.pid()]]
     guard = Port.open({:spawn_executable, "/bin/sh"}, options)
-    tell(guard, "take-keys")
+    send_request(guard, "take-keys")
     guard
   end
 
   @doc "Suspends the command and the VM. Returns when the shell has resumed the job."
   @spec suspend(port()) :: :ok
-  def suspend(guard), do: Enum.each(["suspend", "take-keys", "signal CONT"], &tell(guard, &1))
+  def suspend(guard),
+    do: Enum.each(["suspend", "take-keys", "signal CONT"], &send_request(guard, &1))
 
   @spec close(port()) :: :ok
-  def close(guard), do: tell(guard, "close")
+  def close(guard), do: send_request(guard, "close")
 
   @doc "Sends a request to `guard.sh`, and waits until it replies or exits."
-  @spec tell(port(), String.t()) :: :ok
-  def tell(guard, request) do
+  @spec send_request(port(), String.t()) :: :ok
+  def send_request(guard, request) do
     monitor = Port.monitor(guard)
     send(guard, {self(), {:command, [request, ?\n]}})
 

@@ -10,8 +10,8 @@ defmodule Mix.Netsplit.Input do
   @type t :: :unused | Task.t()
 
   @doc "Returns the environment variable that tells the CLI whether its input is relayed."
-  @spec variable() :: {charlist(), charlist() | false}
-  def variable, do: {~c"NETSPLIT_RELAYED_INPUT", otp() < 28 and reads?() and ~c"1"}
+  @spec relay_env_var() :: {charlist(), charlist() | false}
+  def relay_env_var, do: {~c"NETSPLIT_RELAYED_INPUT", otp() < 28 and vm_reads_stdin?() and ~c"1"}
 
   @doc "Requests input, which the caller receives as `{#{inspect(__MODULE__)}, bytes}`."
   @spec request(t()) :: t()
@@ -43,7 +43,7 @@ defmodule Mix.Netsplit.Input do
   defp otp, do: String.to_integer(System.otp_release())
 
   # Whether the VM reads standard input. The last of `-noshell` and `-noinput` wins.
-  defp reads? do
+  defp vm_reads_stdin? do
     flags = for {flag, _} <- :init.get_arguments(), flag in [:noshell, :noinput], do: flag
     List.last(flags) != :noinput
   end

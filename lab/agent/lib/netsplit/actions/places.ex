@@ -41,7 +41,7 @@ defmodule Netsplit.Actions.Places do
   @spec readers(Actions.t()) :: [{mfa | atom, [map]}]
   def readers({resource, name} = action) do
     with %{} = frame <- frame(action) do
-      frame = relative(frame)
+      frame = with_relative_path(frame)
       entity = Ash.Resource.Info.action(resource, name)
       shared = Ash.Resource.Info.changes(resource) ++ Ash.Resource.Info.validations(resource)
       steps = Map.get(entity, :changes, []) ++ Enum.filter(shared, &(entity.type in &1.on))
@@ -55,7 +55,7 @@ defmodule Netsplit.Actions.Places do
     do: for(mfa <- [{module, :change, 3} | callbacks(options)], do: {mfa, [frame]})
 
   defp readers(%{validation: {module, options}} = validation, frame) do
-    own = relative(Map.merge(frame, annotated(validation) || %{}))
+    own = with_relative_path(Map.merge(frame, place_from_annotation(validation) || %{}))
     fields = for {key, value} <- options, key in [:attribute, :attributes], do: value
 
     for(mfa <- [{module, :validate, 3} | callbacks(options)], do: {mfa, [frame]}) ++
@@ -71,7 +71,7 @@ defmodule Netsplit.Actions.Places do
         do: {info[:module], info[:name], info[:arity]}
   end
 
-  defp relative(frame),
+  defp with_relative_path(frame),
     do: %{frame | path: Path.relative_to(frame.path, Netsplit.Node.project().root)}
 
   @doc """
@@ -83,7 +83,7 @@ defmodule Netsplit.Actions.Places do
     uses_ash? =
       Enum.any?(imports, &String.starts_with?(Atom.to_string(elem(&1, 0)), "Elixir.Ash."))
 
-    for true <- [uses_ash? and own?(source) and Actions.resource?(module)],
+    for true <- [uses_ash? and in_project?(source) and Actions.resource?(module)],
         %{type: type} = action when type != :read <- Ash.Resource.Info.actions(module) do
       %{path: path, line: line} = place(module, action)
 
@@ -97,20 +97,21 @@ defmodule Netsplit.Actions.Places do
     end
   end
 
-  defp place(resource, action), do: annotated(action) || searched(resource, action)
+  defp place(resource, action),
+    do: place_from_annotation(action) || place_from_text(resource, action)
 
-  defp annotated(%{__spark_metadata__: %{anno: anno}}) when anno != nil do
+  defp place_from_annotation(%{__spark_metadata__: %{anno: anno}}) when anno != nil do
     path = to_string(:erl_anno.file(anno))
-    if File.regular?(path) and own?(path), do: %{path: path, line: :erl_anno.line(anno)}
+    if File.regular?(path) and in_project?(path), do: %{path: path, line: :erl_anno.line(anno)}
   end
 
-  defp annotated(_entity), do: nil
+  defp place_from_annotation(_entity), do: nil
 
-  defp own?(path), do: not Modules.in_dependency?(path)
+  defp in_project?(path), do: not Modules.in_dependency?(path)
 
   # Finds an action's line by text search. Default actions and those added by extensions have no
   # source annotation, and before Spark 2.3 no action has one.
-  defp searched(resource, %{type: type, name: name}) do
+  defp place_from_text(resource, %{type: type, name: name}) do
     {_, beam, _} = :code.get_object_code(resource)
     {:ok, {_, [compile_info: info]}} = :beam_lib.chunks(beam, [:compile_info])
     path = to_string(info[:source])

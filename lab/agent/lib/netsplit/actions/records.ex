@@ -14,10 +14,10 @@ defmodule Netsplit.Actions.Records do
   that a reload would lose. Returns nil if the struct is not a stored Ash record, or if the
   primary read action is missing or does not find it.
   """
-  @spec reload(struct, keyword) :: {keyword, keyword} | nil
-  def reload(%resource{} = record, key) do
+  @spec reload_plan(struct, keyword) :: {keyword, keyword} | nil
+  def reload_plan(%resource{} = record, key) do
     with true <- Actions.stored?(resource),
-         options = [authorize?: false, tenant: tenant(record), load: loads(record)],
+         options = [authorize?: false, tenant: tenant(record), load: load_option(record)],
          options = Enum.reject(options, &(elem(&1, 1) in [nil, []])),
          %{} = stored <- get(resource, key, options) do
       kept =
@@ -49,15 +49,21 @@ defmodule Netsplit.Actions.Records do
     end
   end
 
-  defp loads(%resource{} = record) do
+  defp load_option(%resource{} = record) do
     had? = &loaded?(Map.get(record, &1.name, %{__struct__: Ash.NotLoaded}))
-    values = Info.aggregates(resource) ++ Enum.filter(Info.calculations(resource), &of_rows?/1)
+
+    values =
+      Info.aggregates(resource) ++
+        Enum.filter(Info.calculations(resource), &reloadable_calculation?/1)
 
     related =
       for relationship <- Info.relationships(resource),
           had?.(relationship) and Map.get(relationship, :manual) == nil,
           Actions.stored?(relationship.destination) do
-        case Enum.flat_map(Enum.take(List.wrap(Map.get(record, relationship.name)), 1), &loads/1) do
+        case Enum.flat_map(
+               Enum.take(List.wrap(Map.get(record, relationship.name)), 1),
+               &load_option/1
+             ) do
           [] -> relationship.name
           inner -> {relationship.name, inner}
         end
@@ -68,10 +74,13 @@ defmodule Netsplit.Actions.Records do
 
   # Only expressions without arguments or an actor can be reloaded. Other calculations need input
   # that the record lacks, or run code that may call a mock.
-  defp of_rows?(%{calculation: {Ash.Resource.Calculation.Expression, options}, arguments: []}),
-    do: not Ash.Expr.template_references_actor?(options[:expr])
+  defp reloadable_calculation?(%{
+         calculation: {Ash.Resource.Calculation.Expression, options},
+         arguments: []
+       }),
+       do: not Ash.Expr.template_references_actor?(options[:expr])
 
-  defp of_rows?(_calculation), do: false
+  defp reloadable_calculation?(_calculation), do: false
 
   defp loaded?(%struct{}), do: struct not in [Ash.NotLoaded, Ash.ForbiddenField]
   defp loaded?(_value), do: true

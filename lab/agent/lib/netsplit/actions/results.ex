@@ -1,19 +1,19 @@
 defmodule Netsplit.Actions.Results do
   @moduledoc "Simplifies the results of Ash actions by removing changesets and stack traces."
 
-  @classes [Ash.Error.Invalid, Ash.Error.Forbidden, Ash.Error.Framework, Ash.Error.Unknown]
-  @internal [:__metadata__, :__order__, :__lateral_join_source__]
+  @error_classes [Ash.Error.Invalid, Ash.Error.Forbidden, Ash.Error.Framework, Ash.Error.Unknown]
+  @internal_fields [:__metadata__, :__order__, :__lateral_join_source__]
 
   @doc "Returns the name and field of the first error in an Ash error result, or else nil."
   @spec refusal(term) :: String.t() | nil
-  def refusal({:error, %class{errors: errors}}) when class in [Ash.Changeset | @classes],
+  def refusal({:error, %class{errors: errors}}) when class in [Ash.Changeset | @error_classes],
     do: reason(errors)
 
   def refusal(%{__struct__: Ash.BulkResult, status: :error, errors: errors}), do: reason(errors)
   def refusal(_result), do: nil
 
   defp reason(errors) do
-    case leaves(errors) do
+    case leaf_errors(errors) do
       [error | _] -> Enum.join([name(error) | List.wrap(field(error))], " ")
       [] -> "error"
     end
@@ -21,13 +21,13 @@ defmodule Netsplit.Actions.Results do
 
   @doc "Simplifies an Ash struct for comparison and display. Returns other structs unchanged."
   @spec plain(struct) :: term
-  def plain(%class{errors: errors}) when class in [Ash.Changeset | @classes],
-    do: %{__struct__: class, errors: Enum.map(leaves(errors), &text/1)}
+  def plain(%class{errors: errors}) when class in [Ash.Changeset | @error_classes],
+    do: %{__struct__: class, errors: Enum.map(leaf_errors(errors), &error_text/1)}
 
   # Return a tagged tuple, so that a failed bulk action is recognised like any other failure.
   def plain(%{__struct__: Ash.BulkResult, status: status, records: records, errors: errors}) do
     cond do
-      status != :success -> {status, Enum.map(leaves(errors), &text/1)}
+      status != :success -> {status, Enum.map(leaf_errors(errors), &error_text/1)}
       records == [] -> {:no_records, []}
       true -> {:ok, records || []}
     end
@@ -39,15 +39,17 @@ defmodule Netsplit.Actions.Results do
   def plain(%{__struct__: Ash.Notifier.Notification} = notification),
     do: Map.take(notification, [:__struct__, :resource, :data])
 
-  def plain(%{__metadata__: _, __order__: _} = record), do: Map.drop(record, @internal)
+  def plain(%{__metadata__: _, __order__: _} = record), do: Map.drop(record, @internal_fields)
   def plain(struct), do: struct
 
-  defp leaves(%class{errors: errors}) when class in [Ash.Changeset | @classes], do: leaves(errors)
-  defp leaves(%_{} = error), do: [error]
-  defp leaves(errors) when is_list(errors), do: Enum.flat_map(errors, &leaves/1)
-  defp leaves(_other), do: []
+  defp leaf_errors(%class{errors: errors}) when class in [Ash.Changeset | @error_classes],
+    do: leaf_errors(errors)
 
-  defp text(error) do
+  defp leaf_errors(%_{} = error), do: [error]
+  defp leaf_errors(errors) when is_list(errors), do: Enum.flat_map(errors, &leaf_errors/1)
+  defp leaf_errors(_other), do: []
+
+  defp error_text(error) do
     message =
       Enum.find([Map.get(error, :message), Map.get(error, :error)], name(error), &is_binary/1)
 

@@ -67,42 +67,47 @@ defmodule Netsplit.Actions.Source do
   def action({:__block__, _, [_ | _] = forms}), do: action(List.last(forms))
 
   def action(code) do
-    with {Ash, _, _} = last <- call(unpiped(code), :runs) do
-      built = code |> unpiped() |> Macro.prewalker() |> Enum.find_value(&call(&1, :builds))
+    with {Ash, _, _} = last <- match_call(expand_pipes(code), :runs) do
+      built =
+        code |> expand_pipes() |> Macro.prewalker() |> Enum.find_value(&match_call(&1, :builds))
+
       {module, name, arguments} = built || last
-      Actions.of({module, name, Enum.map(arguments, &value/1)})
+      Actions.of({module, name, Enum.map(arguments, &argument_value/1)})
     end
   end
 
-  defp call({{:., _, [{:__aliases__, _, _} = module, name]}, _, arguments}, role) do
-    module = expanded(module)
+  defp match_call({{:., _, [{:__aliases__, _, _} = module, name]}, _, arguments}, role) do
+    module = alias_to_module(module)
     if Actions.role(module, name) == role, do: {module, name, arguments}
   end
 
-  defp call(_code, _role), do: nil
+  defp match_call(_code, _role), do: nil
 
-  defp value(code) do
+  defp argument_value(code) do
     resource =
-      code |> Macro.prewalker() |> Stream.map(&expanded/1) |> Enum.find(&Actions.resource?/1)
+      code
+      |> Macro.prewalker()
+      |> Stream.map(&alias_to_module/1)
+      |> Enum.find(&Actions.resource?/1)
 
     if Keyword.keyword?(code), do: Keyword.take(code, [:action]), else: resource || code
   end
 
-  defp expanded({:__aliases__, _, parts}),
+  defp alias_to_module({:__aliases__, _, parts}),
     do: if(Enum.all?(parts, &is_atom/1), do: Module.concat(parts))
 
-  defp expanded(_code), do: nil
+  defp alias_to_module(_code), do: nil
 
   @doc "Replaces each `Ash.get!` call in the AST with the result of `fun`."
   @spec map_loads(Macro.t(), (Macro.t() -> Macro.t())) :: Macro.t()
   def map_loads(code, fun) do
-    Macro.postwalk(unpiped(code), fn
+    Macro.postwalk(expand_pipes(code), fn
       {{:., _, [{:__aliases__, _, [:Ash]}, :get!]}, _, [_, _ | _]} = load -> fun.(load)
       other -> other
     end)
   end
 
-  defp unpiped(code) do
+  defp expand_pipes(code) do
     Macro.postwalk(code, fn
       {:|>, _, [left, {{:., _, _} = callee, meta, arguments}]} ->
         {callee, meta, [left | arguments]}

@@ -11,26 +11,26 @@ defmodule Netsplit.Database.Aliases do
   def read do
     children =
       for {name, path} <- Mix.Project.apps_paths() || [],
-          do: Mix.Project.in_project(name, path, fn _ -> current() end)
+          do: Mix.Project.in_project(name, path, fn _ -> current_project() end)
 
     paths = Map.merge(Mix.Project.deps_paths(), Mix.Project.apps_paths() || %{})
     directories = Map.new(paths, fn {name, path} -> {name, Path.relative_to_cwd(path)} end)
-    %{projects: [current() | children], directories: directories}
+    %{projects: [current_project() | children], directories: directories}
   end
 
-  defp current do
+  defp current_project do
     config = Mix.Project.config()
 
     aliases =
       for {name, tasks} <- config[:aliases] || [], into: %{} do
-        {name, for(task <- List.wrap(tasks), is_binary(task), do: words(task))}
+        {name, for(task <- List.wrap(tasks), is_binary(task), do: split_arguments(task))}
       end
 
     %{application: config[:app], aliases: aliases}
   end
 
   # Tolerate an unclosed quote: Mix itself reports it only when the alias runs.
-  defp words(task) do
+  defp split_arguments(task) do
     OptionParser.split(task)
   rescue
     RuntimeError -> []

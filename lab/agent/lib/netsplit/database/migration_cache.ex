@@ -46,7 +46,7 @@ defmodule Netsplit.Database.MigrationCache do
 
   defp compile(text, file) do
     with {:ok, {:defmodule, _, [_, [do: body]]} = code} <- Code.string_to_quoted(text),
-         {[_], forms} <- Enum.split_with(Source.forms(body), &use?/1),
+         {[_], forms} <- Enum.split_with(Source.forms(body), &use_migration?/1),
          true <- Enum.all?(forms, &(directive?(&1) or ProjectFile.constant?(&1))),
          # Struct literals expand to the struct's current fields, so cached code could go stale.
          false <- Enum.any?(Macro.prewalker(code), &match?({:%, _, _}, &1)),
@@ -58,7 +58,7 @@ defmodule Netsplit.Database.MigrationCache do
     end
   end
 
-  defp use?(form), do: match?({:use, _, [{:__aliases__, _, [:Ecto, :Migration]}]}, form)
+  defp use_migration?(form), do: match?({:use, _, [{:__aliases__, _, [:Ecto, :Migration]}]}, form)
 
   defp directive?({:import, _, [{:__aliases__, _, [:Ecto, :Query]} | _]}), do: true
   defp directive?(form), do: match?({:alias, _, _}, form)

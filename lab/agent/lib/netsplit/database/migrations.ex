@@ -20,8 +20,9 @@ defmodule Netsplit.Database.Migrations do
     repo = Module.concat([name])
     program = @loaders[repo.__adapter__()]
 
-    if structure && File.exists?(dump(repo, priv, structure)) && !System.find_executable(program),
-      do: program
+    if structure && File.exists?(dump_path(repo, priv, structure)) &&
+         !System.find_executable(program),
+       do: program
   end
 
   @spec run(plan) :: %{found: boolean, empty: [Path.t()], others: [Path.t()]}
@@ -30,7 +31,7 @@ defmodule Netsplit.Database.Migrations do
     repo = Module.concat([name])
     loaded? = structure != nil and load(repo, priv, structure)
 
-    for %{paths: paths, prefix: prefix} <- steps, Enum.any?(paths, &migrations?/1) do
+    for %{paths: paths, prefix: prefix} <- steps, Enum.any?(paths, &has_migrations?/1) do
       Netsplit.Database.with_repo(
         repo,
         &migrate(&1, Enum.map(paths, fn p -> locate(p) end), prefix)
@@ -38,13 +39,13 @@ defmodule Netsplit.Database.Migrations do
     end
 
     planned = steps |> Enum.flat_map(& &1.paths) |> Enum.uniq()
-    {present, empty} = Enum.split_with(planned, &migrations?/1)
-    siblings = for name <- list(locate(priv)), do: Path.join(priv, name)
+    {present, empty} = Enum.split_with(planned, &has_migrations?/1)
+    siblings = for name <- list_directory(locate(priv)), do: Path.join(priv, name)
 
     %{
       found: loaded? or present != [],
       empty: if(loaded?, do: [], else: empty),
-      others: Enum.filter(siblings -- planned, &(&1 =~ ~r/migrat[^\/]*$/ and migrations?(&1)))
+      others: Enum.filter(siblings -- planned, &(&1 =~ ~r/migrat[^\/]*$/ and has_migrations?(&1)))
     }
   end
 
@@ -69,14 +70,17 @@ defmodule Netsplit.Database.Migrations do
     end
   end
 
-  defp dump(repo, priv, %{directory: directory, file: file}) do
+  defp dump_path(repo, priv, %{directory: directory, file: file}) do
     path = repo.config()[:dump_path]
-    locate(file || (path && relative(directory, path)) || Path.join(priv, "structure.sql"))
+
+    locate(
+      file || (path && join_if_relative(directory, path)) || Path.join(priv, "structure.sql")
+    )
   end
 
   defp load(repo, priv, structure) do
     config = repo.config()
-    dump = dump(repo, priv, structure)
+    dump = dump_path(repo, priv, structure)
 
     File.exists?(dump) and
       case repo.__adapter__().structure_load(locate(priv), Keyword.put(config, :dump_path, dump)) do
@@ -85,7 +89,7 @@ defmodule Netsplit.Database.Migrations do
       end
   end
 
-  defp relative(directory, path),
+  defp join_if_relative(directory, path),
     do: if(Path.type(path) == :absolute, do: path, else: Path.join(directory, path))
 
   defp migrate(repo, paths, nil), do: Ecto.Migrator.run(repo, paths, :up, all: true, log: false)
@@ -103,15 +107,15 @@ defmodule Netsplit.Database.Migrations do
     if File.exists?(here), do: here, else: Path.expand(path, Netsplit.Node.project().root)
   end
 
-  defp migrations?(path) do
+  defp has_migrations?(path) do
     directory = locate(path)
 
-    Enum.any?(list(directory), fn name ->
-      name =~ ~r/^\d+_.*\.exs$/ or migrations?(Path.join(directory, name))
+    Enum.any?(list_directory(directory), fn name ->
+      name =~ ~r/^\d+_.*\.exs$/ or has_migrations?(Path.join(directory, name))
     end)
   end
 
-  defp list(directory) do
+  defp list_directory(directory) do
     case File.ls(directory) do
       {:ok, names} -> Enum.sort(names)
       {:error, _} -> []

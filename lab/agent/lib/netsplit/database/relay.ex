@@ -17,7 +17,7 @@ defmodule Netsplit.Database.Relay do
   @doc false
   @spec connect(:connect, list, function) :: term
   def connect(:connect, [host, port, options, timeout], original) do
-    case :persistent_term.get(__MODULE__)[key(%{host: text(host), port: port})] do
+    case :persistent_term.get(__MODULE__)[key(%{host: host_string(host), port: port})] do
       nil -> original.(host, port, options, timeout)
       %{host: path, port: 0} -> original.({:local, path}, 0, options, timeout)
       %{port: relay} -> original.({127, 0, 0, 1}, relay, options -- [:inet6], timeout)
@@ -36,7 +36,11 @@ defmodule Netsplit.Database.Relay do
   defp key(%{host: path, port: 0}), do: path
   defp key(address), do: Target.server(address)
 
-  defp text({:local, path}), do: text(path)
-  defp text(name) when is_list(name) or is_binary(name) or is_atom(name), do: to_string(name)
-  defp text(other), do: if(:inet.is_ip_address(other), do: text(:inet.ntoa(other)), else: "")
+  defp host_string({:local, path}), do: host_string(path)
+
+  defp host_string(name) when is_list(name) or is_binary(name) or is_atom(name),
+    do: to_string(name)
+
+  defp host_string(other),
+    do: if(:inet.is_ip_address(other), do: host_string(:inet.ntoa(other)), else: "")
 end

@@ -8,7 +8,7 @@ defmodule Netsplit.Database.SQLite do
 
   # Restoring a snapshot must not cascade or check foreign keys, and may have to wait for the
   # rollback of a killed call.
-  @own [foreign_keys: :off, busy_timeout: 20_000]
+  @lab_connection_options [foreign_keys: :off, busy_timeout: 20_000]
 
   @doc "Creates `file`, and keeps it open. It is deleted when the control channel closes."
   @spec create(%{repo: String.t(), file: Path.t()}) :: nil
@@ -22,7 +22,7 @@ defmodule Netsplit.Database.SQLite do
       Module.concat([name]).config()
       |> Keyword.take([:key, :custom_pragmas, :load_extensions, :journal_mode, :auto_vacuum])
       |> Keyword.put_new(:journal_mode, :wal)
-      |> Keyword.merge(@own)
+      |> Keyword.merge(@lab_connection_options)
       |> Target.put(%{addresses: [], database: file})
 
     case Exqlite.Connection.connect(options) do

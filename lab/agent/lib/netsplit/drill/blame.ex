@@ -9,13 +9,13 @@ defmodule Netsplit.Drill.Blame do
   @type culprit :: {module, Places.place() | nil}
   @type t :: %{ended: [{pid, atom, culprit}], applications: %{atom => culprit}}
 
-  @remembered 100
+  @max_exits 100
 
   @spec new() :: t
   def new, do: %{ended: [], applications: %{}}
 
-  @spec crashed(t, pid, module, Places.place() | nil) :: t
-  def crashed(blame, pid, module, place), do: remember(blame, {pid, :crash, {module, place}})
+  @spec record_crash(t, pid, module, Places.place() | nil) :: t
+  def record_crash(blame, pid, module, place), do: remember(blame, {pid, :crash, {module, place}})
 
   @doc """
   Returns the culprit for the report of a supervisor that gave up or could not start a child.
@@ -23,21 +23,21 @@ defmodule Netsplit.Drill.Blame do
   @spec child_failed(t, pid, {:ok, atom} | :undefined, map) :: {culprit, t}
   def child_failed(blame, supervisor, application, %{offender: offender} = report) do
     application = with {:ok, name} <- application, do: name
-    child = child(offender)
+    child = child_culprit(offender)
 
     culprit =
       case {report.reason, List.keyfind(blame.ended, pid(offender[:pid]), 0)} do
         {{:shutdown, {:failed_to_start_child, _, _}}, _} ->
-          deeper(blame.applications[application], child)
+          prefer_descendant(blame.applications[application], child)
 
         {_, {_, :supervisor, culprit}} ->
-          deeper(culprit, child)
+          prefer_descendant(culprit, child)
 
         {_, {_, :crash, {_, place}}} ->
-          at_line(child, place)
+          refine_place(child, place)
 
         {reason, nil} ->
-          at_line(child, frame(reason))
+          refine_place(child, frame(reason))
       end
 
     blame = put_in(blame.applications[application], culprit)
@@ -48,12 +48,12 @@ defmodule Netsplit.Drill.Blame do
   Returns an exited child as a culprit, or nil if its exit was already logged. A child terminated
   by a link or a kill logs nothing.
   """
-  @spec unreported(t, keyword) :: culprit | nil
-  def unreported(blame, offender),
-    do: if(not List.keymember?(blame.ended, pid(offender[:pid]), 0), do: child(offender))
+  @spec unreported_child(t, keyword) :: culprit | nil
+  def unreported_child(blame, offender),
+    do: if(not List.keymember?(blame.ended, pid(offender[:pid]), 0), do: child_culprit(offender))
 
-  @spec application(t, atom, term) :: Places.place() | nil
-  def application(blame, application, reason) do
+  @spec application_exit_place(t, atom, term) :: Places.place() | nil
+  def application_exit_place(blame, application, reason) do
     by_child? = reason == :shutdown or find(reason, &(&1 == :failed_to_start_child))
 
     case blame.applications do
@@ -70,7 +70,7 @@ defmodule Netsplit.Drill.Blame do
   defp cause(reason), do: reason
 
   # A library's child may wrap one of the user's, as `{Highlander, Worker}` does.
-  defp child(offender) do
+  defp child_culprit(offender) do
     {module, _, arguments} = offender[:mfargs] || offender[:mfa]
 
     case own_module([module, offender[:id], arguments]) do
@@ -82,13 +82,13 @@ defmodule Netsplit.Drill.Blame do
   defp pid({:restarting, pid}), do: pid
   defp pid(pid), do: pid
 
-  defp deeper({_, %{}} = culprit, _child), do: culprit
-  defp deeper(_unknown, child), do: child
+  defp prefer_descendant({_, %{}} = culprit, _child), do: culprit
+  defp prefer_descendant(_unknown, child), do: child
 
   # Prefer the failing line to the child's own location, if both are in the same file.
-  defp at_line({module, %{path: path}}, %{path: path} = place), do: {module, place}
-  defp at_line({module, nil}, place), do: {module, place}
-  defp at_line(child, _elsewhere), do: child
+  defp refine_place({module, %{path: path}}, %{path: path} = place), do: {module, place}
+  defp refine_place({module, nil}, place), do: {module, place}
+  defp refine_place(child, _elsewhere), do: child
 
   defp frame(term), do: find(term, &Places.frame([&1]))
 
@@ -99,5 +99,5 @@ defmodule Netsplit.Drill.Blame do
   defp find_inside(map, pick) when is_map(map), do: find(Map.values(map), pick)
   defp find_inside(_leaf, _pick), do: nil
 
-  defp remember(blame, entry), do: %{blame | ended: Enum.take([entry | blame.ended], @remembered)}
+  defp remember(blame, entry), do: %{blame | ended: Enum.take([entry | blame.ended], @max_exits)}
 end

@@ -7,8 +7,8 @@ defmodule Netsplit.Drill.Calls do
   @timeout 6_000
 
   @doc "Runs the calls concurrently and returns their outcomes."
-  @spec make([map]) :: [map]
-  def make(calls) do
+  @spec run_all([map]) :: [map]
+  def run_all(calls) do
     calls
     |> Task.async_stream(&outcome/1, timeout: :infinity, max_concurrency: length(calls) + 1)
     |> Enum.flat_map(&elem(&1, 1))
@@ -42,14 +42,14 @@ defmodule Netsplit.Drill.Calls do
   def remote_failure(_value), do: nil
 
   defp outcome(%{call: index, key: key} = call) do
-    case Evaluation.run(fn -> attempt(call) end, @timeout) do
+    case Evaluation.run(fn -> run_call(call) end, @timeout) do
       {:ok, outcome} -> [Map.merge(outcome, %{call: index, key: key})]
       {:error, why} -> [%{call: index, key: key, error: why}]
       :timeout -> [%{call: index, key: key, error: "no answer within #{div(@timeout, 1_000)} s"}]
     end
   end
 
-  defp attempt(%{call: index, key: key, i: i, started: started, keeps: keeps?}) do
+  defp run_call(%{call: index, key: key, i: i, started: started, keeps: keeps?}) do
     value =
       Program.part!({:call, index}).(
         key,
@@ -59,8 +59,8 @@ defmodule Netsplit.Drill.Calls do
 
     cond do
       failure = remote_failure(value) -> %{error: failure}
-      keeps? -> %{started: result(unwrap(value))}
-      claims?(unwrap(value)) -> %{answer: State.digest(value), isTrue: true}
+      keeps? -> %{started: encode_started(unwrap(value))}
+      claims_leadership?(unwrap(value)) -> %{answer: State.digest(value), isTrue: true}
       true -> %{answer: State.digest(value)}
     end
   catch
@@ -70,9 +70,9 @@ defmodule Netsplit.Drill.Calls do
   end
 
   # Covers the usual results of `leader?()`, `leader()` and `role()` on the leader.
-  defp claims?(value), do: value in [true, node(), :leader, :primary, :master]
+  defp claims_leadership?(value), do: value in [true, node(), :leader, :primary, :master]
 
-  defp result(value),
+  defp encode_started(value),
     do: %{
       term: Base.encode64(:erlang.term_to_binary(value)),
       isPid: is_pid(value),

@@ -8,14 +8,14 @@ defmodule Netsplit.Drill.Clock do
 
   alias Netsplit.{Cache, Patch, Rewrite}
 
-  @standard [System, DateTime, NaiveDateTime, Date, Time, :calendar]
-  @reads [
+  @stdlib_modules [System, DateTime, NaiveDateTime, Date, Time, :calendar]
+  @clock_functions [
     os: [system_time: 0, system_time: 1, timestamp: 0],
     erlang:
       [system_time: 0, system_time: 1, time_offset: 0, time_offset: 1, timestamp: 0, now: 0] ++
         [universaltime: 0, localtime: 0, date: 0, time: 0]
   ]
-  @hooks for {module, functions} <- @reads,
+  @hooks for {module, functions} <- @clock_functions,
              {name, arity} <- functions,
              into: %{},
              do: {{module, name, arity}, {__MODULE__, :"#{module}_#{name}"}}
@@ -23,11 +23,11 @@ defmodule Netsplit.Drill.Clock do
   @doc "Loads the rewritten modules. Returns a note for each clock-reading module that failed."
   @spec prepare(map) :: [String.t()]
   def prepare(_) do
-    standard = for module <- @standard, do: to_string(:code.which(module))
+    standard = for module <- @stdlib_modules, do: to_string(:code.which(module))
     files = Enum.flat_map(directories(), &beams/1)
     versions = for module <- [__MODULE__, Rewrite], do: module.module_info(:md5)
     # Cache dependencies separately: they change less often and take longer to rewrite.
-    {own, others} = Enum.split_with(files, &own?/1)
+    {own, others} = Enum.split_with(files, &in_project?/1)
 
     results =
       for {name, files} <- [standard: standard, dependencies: others, project: own],
@@ -47,8 +47,8 @@ defmodule Netsplit.Drill.Clock do
   end
 
   @doc "Replaces the clock reads in an in-memory BEAM binary. Returns it unchanged on failure."
-  @spec rewritten(binary) :: binary
-  def rewritten(beam), do: with({:ok, code} <- rewrite(beam), do: code, else: (_ -> beam))
+  @spec rewrite_or_keep(binary) :: binary
+  def rewrite_or_keep(beam), do: with({:ok, code} <- rewrite(beam), do: code, else: (_ -> beam))
 
   for {{module, function, arity}, {_, hook}} <- @hooks do
     arguments = Macro.generate_arguments(arity, __MODULE__)
@@ -62,11 +62,11 @@ defmodule Netsplit.Drill.Clock do
   defp read(module, function, arguments) do
     case :persistent_term.get(__MODULE__, 0) do
       0 -> apply(module, function, arguments)
-      offset -> shifted(module, function, arguments, offset)
+      offset -> read_with_offset(module, function, arguments, offset)
     end
   end
 
-  defp shifted(module, function, arguments, offset)
+  defp read_with_offset(module, function, arguments, offset)
        when function in [:system_time, :time_offset] do
     native =
       apply(module, function, []) + :erlang.convert_time_unit(offset, :millisecond, :native)
@@ -74,24 +74,27 @@ defmodule Netsplit.Drill.Clock do
     :erlang.convert_time_unit(native, :native, List.first(arguments, :native))
   end
 
-  defp shifted(module, function, [], offset) when function in [:timestamp, :now] do
+  defp read_with_offset(module, function, [], offset) when function in [:timestamp, :now] do
     {mega, seconds, micro} = apply(module, function, [])
     time = (mega * 1_000_000 + seconds) * 1_000_000 + micro + offset * 1_000
     {div(time, 1_000_000_000_000), rem(div(time, 1_000_000), 1_000_000), rem(time, 1_000_000)}
   end
 
-  defp shifted(:erlang, :universaltime, [], offset),
+  defp read_with_offset(:erlang, :universaltime, [], offset),
     do:
       :calendar.system_time_to_universal_time(
         :os.system_time(:millisecond) + offset,
         :millisecond
       )
 
-  defp shifted(:erlang, :localtime, [], offset),
-    do: :erlang.universaltime_to_localtime(shifted(:erlang, :universaltime, [], offset))
+  defp read_with_offset(:erlang, :localtime, [], offset),
+    do: :erlang.universaltime_to_localtime(read_with_offset(:erlang, :universaltime, [], offset))
 
-  defp shifted(:erlang, :date, [], offset), do: elem(shifted(:erlang, :localtime, [], offset), 0)
-  defp shifted(:erlang, :time, [], offset), do: elem(shifted(:erlang, :localtime, [], offset), 1)
+  defp read_with_offset(:erlang, :date, [], offset),
+    do: elem(read_with_offset(:erlang, :localtime, [], offset), 0)
+
+  defp read_with_offset(:erlang, :time, [], offset),
+    do: elem(read_with_offset(:erlang, :localtime, [], offset), 1)
 
   # The code path without OTP, Elixir, the agent and the consolidated protocols.
   defp directories do
@@ -113,7 +116,7 @@ defmodule Netsplit.Drill.Clock do
         do: directory <> "/" <> name
   end
 
-  defp own?(file) do
+  defp in_project?(file) do
     application = file |> Path.dirname() |> Path.dirname() |> Path.basename()
     Enum.any?(Netsplit.Node.project().applications, &(Atom.to_string(&1) == application))
   end

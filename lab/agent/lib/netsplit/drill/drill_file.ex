@@ -6,8 +6,8 @@ defmodule Netsplit.Drill.DrillFile do
   alias Netsplit.Drill.Script.Syntax
 
   @version 4
-  @calls [:start, :change, :read, :remove]
-  @code [:setup, :write, :observe]
+  @call_roles [:start, :change, :read, :remove]
+  @code_keys [:setup, :write, :observe]
   @invariants %{at_most_one: "at-most-one", always: "always", eventually: "eventually"}
 
   @doc """
@@ -20,12 +20,12 @@ defmodule Netsplit.Drill.DrillFile do
 
     text
     |> Netsplit.Source.parse_file(@version, &drill(&1, Map.put(limits, :version, &2)))
-    |> Syntax.link()
+    |> Syntax.import_steps()
   end
 
   defp drill({:drill, _, [name, [do: body]]} = form, limits) when is_binary(name) do
     start = %{name: name, line: line(form), invariants: []}
-    drill = Enum.reduce(forms(body), start, &add(&2, &1, form, limits))
+    drill = Enum.reduce(forms(body), start, &add_statement(&2, &1, form, limits))
     statement = fn key -> Enum.find(forms(body), &(elem(&1, 0) == key)) end
 
     cond do
@@ -52,21 +52,22 @@ defmodule Netsplit.Drill.DrillFile do
   defp drill(form, _limits),
     do: invalid(form, ~s(expected `drill "NAME" do … end`, `alias`, `import`, `require` or `def`))
 
-  defp add(_drill, {key, _, _} = form, _, %{version: version})
+  defp add_statement(_drill, {key, _, _} = form, _, %{version: version})
        when version < 4 and key in [:steps, :node_names, :accept_unavailable],
        do: invalid(form, "`#{key}` needs `version 4` at the top of the file")
 
-  defp add(drill, {:nodes, meta, [names]}, drill_form, %{version: version} = limits)
+  defp add_statement(drill, {:nodes, meta, [names]}, drill_form, %{version: version} = limits)
        when version >= 4 and (is_list(names) or elem(names, 0) == :sigil_w),
-       do: add(drill, {:node_names, meta, [names]}, drill_form, limits)
+       do: add_statement(drill, {:node_names, meta, [names]}, drill_form, limits)
 
-  defp add(_drill, {:remove, _, _} = form, _, %{version: version}) when version < 3,
+  defp add_statement(_drill, {:remove, _, _} = form, _, %{version: version}) when version < 3,
     do: invalid(form, "`remove` needs `version 3` at the top of the file")
 
-  defp add(_drill, {key, _, _} = form, _, %{version: 1}) when key in [:from, :keys | @calls],
-    do: invalid(form, "`#{key}` needs `version 2` at the top of the file")
+  defp add_statement(_drill, {key, _, _} = form, _, %{version: 1})
+       when key in [:from, :keys | @call_roles],
+       do: invalid(form, "`#{key}` needs `version 2` at the top of the file")
 
-  defp add(drill, {role, _, arguments} = form, _, limits) when role in @calls do
+  defp add_statement(drill, {role, _, arguments} = form, _, limits) when role in @call_roles do
     {code, options} =
       case arguments do
         [code] ->
@@ -105,23 +106,24 @@ defmodule Netsplit.Drill.DrillFile do
     )
   end
 
-  defp add(drill, {key, _, [name, code]} = form, _, limits)
+  defp add_statement(drill, {key, _, [name, code]} = form, _, limits)
        when is_map_key(@invariants, key) and is_binary(name),
        do: add_invariant(drill, @invariants[key], name, code, form, limits)
 
-  defp add(drill, {:unique_name, _, [name]} = form, _, limits),
+  defp add_statement(drill, {:unique_name, _, [name]} = form, _, limits),
     do: add_invariant(drill, "unique-name", Macro.to_string(name), name, form, limits)
 
-  defp add(drill, {key, _, _} = form, _, limits) when is_atom(key) do
-    value = value(form, limits) || invalid(form, expected(key, limits))
+  defp add_statement(drill, {key, _, _} = form, _, limits) when is_atom(key) do
+    value = parse_value(form, limits) || invalid(form, usage_message(key, limits))
     if is_map_key(drill, key), do: invalid(form, "`#{key}` is given twice")
     Map.put(drill, key, value)
   end
 
-  defp add(_drill, {_, _, _} = form, _, limits), do: invalid(form, expected(:unknown, limits))
+  defp add_statement(_drill, {_, _, _} = form, _, limits),
+    do: invalid(form, usage_message(:unknown, limits))
 
-  defp add(_drill, _literal, drill_form, limits),
-    do: invalid(drill_form, expected(:unknown, limits))
+  defp add_statement(_drill, _literal, drill_form, limits),
+    do: invalid(drill_form, usage_message(:unknown, limits))
 
   defp add_invariant(drill, kind, name, code, form, %{invariants: %{most: most}}) do
     if length(drill.invariants) >= most,
@@ -137,40 +139,45 @@ defmodule Netsplit.Drill.DrillFile do
   defp code([do: code], form), do: source(code, line(form))
   defp code(code, form), do: source(code, line(form))
 
-  defp value({key, _, [code]} = form, _limits) when key in @code, do: code(code, form)
-  defp value({:nodes, _, [count]}, limits), do: if(within?(count, limits.drillNodes), do: count)
-  defp value({:keys, _, [count]}, limits), do: if(within?(count, limits.keys), do: count)
-  defp value({:from, _, [ref]}, _limits) when is_binary(ref) and ref != "", do: ref
-  defp value({:repeat, _, [count]}, limits), do: if(within?(count, limits.repeat), do: count)
+  defp parse_value({key, _, [code]} = form, _limits) when key in @code_keys, do: code(code, form)
 
-  defp value({:split, _, [[_, _ | _] = sides]}, limits) do
+  defp parse_value({:nodes, _, [count]}, limits),
+    do: if(within?(count, limits.drillNodes), do: count)
+
+  defp parse_value({:keys, _, [count]}, limits), do: if(within?(count, limits.keys), do: count)
+  defp parse_value({:from, _, [ref]}, _limits) when is_binary(ref) and ref != "", do: ref
+
+  defp parse_value({:repeat, _, [count]}, limits),
+    do: if(within?(count, limits.repeat), do: count)
+
+  defp parse_value({:split, _, [[_, _ | _] = sides]}, limits) do
     if Enum.all?(sides, &(is_integer(&1) and &1 > 0)) and
          within?(Enum.sum(sides), limits.drillNodes),
        do: sides
   end
 
-  defp value({:scenarios, _, [[_ | _] = names]}, limits) do
+  defp parse_value({:scenarios, _, [[_ | _] = names]}, limits) do
     names = for name <- names, do: is_atom(name) && String.replace(Atom.to_string(name), "_", "-")
 
     if within?(length(names), limits.scenarios) and Enum.all?(names, &(&1 in limits.names)),
       do: names
   end
 
-  defp value({:settle, _, [text]}, limits) when is_binary(text), do: duration(text, limits)
-  defp value({:steps, _, [[do: body]]} = form, _limits), do: Syntax.read(body, line(form))
+  defp parse_value({:settle, _, [text]}, limits) when is_binary(text), do: duration(text, limits)
+  defp parse_value({:steps, _, [[do: body]]} = form, _limits), do: Syntax.read(body, line(form))
 
-  defp value({:steps, _, [[timeout: timeout], [do: body]]} = form, limits) do
+  defp parse_value({:steps, _, [[timeout: timeout], [do: body]]} = form, limits) do
     if ms = duration(timeout, limits), do: Map.put(Syntax.read(body, line(form)), :timeoutMs, ms)
   end
 
-  defp value({:accept_unavailable, _, [reason]}, _limits) when is_binary(reason),
+  defp parse_value({:accept_unavailable, _, [reason]}, _limits) when is_binary(reason),
     do: if(String.trim(reason) != "", do: String.trim(reason))
 
-  defp value({:node_names, meta, [{:sigil_w, _, [{:<<>>, _, [text]}, _]}]}, limits)
+  defp parse_value({:node_names, meta, [{:sigil_w, _, [{:<<>>, _, [text]}, _]}]}, limits)
        when is_binary(text),
-       do: value({:node_names, meta, [String.split(text)]}, limits)
+       do: parse_value({:node_names, meta, [String.split(text)]}, limits)
 
-  defp value({:node_names, _, [[_ | _] = given]}, limits) do
+  defp parse_value({:node_names, _, [[_ | _] = given]}, limits) do
     names = Enum.map(given, &node_name/1)
 
     if Enum.all?(names) and names == Enum.uniq(names) and length(names) <= limits.drillNodes.most and
@@ -178,10 +185,10 @@ defmodule Netsplit.Drill.DrillFile do
        do: names
   end
 
-  defp value({:console_name, _, [name]}, _limits) when is_binary(name),
+  defp parse_value({:console_name, _, [name]}, _limits) when is_binary(name),
     do: if(node_name(name), do: name)
 
-  defp value(_form, _limits), do: nil
+  defp parse_value(_form, _limits), do: nil
 
   defp duration(given, limits) do
     ms = Syntax.milliseconds(given)
@@ -196,46 +203,51 @@ defmodule Netsplit.Drill.DrillFile do
     end
   end
 
-  defp expected(:steps, _), do: ~s(`steps` takes a `do` block, and optionally `timeout: "5m"`)
-  defp expected(:accept_unavailable, _), do: "`accept_unavailable` takes the reason, as a string"
+  defp usage_message(:steps, _),
+    do: ~s(`steps` takes a `do` block, and optionally `timeout: "5m"`)
 
-  defp expected(:node_names, limits) do
+  defp usage_message(:accept_unavailable, _),
+    do: "`accept_unavailable` takes the reason, as a string"
+
+  defp usage_message(:node_names, limits) do
     ~s(expected up to #{limits.drillNodes.most} different node names, such as ["one@127.0.0.1", ) <>
       ~s("two@127.0.0.1"], with a dot in every host or in none)
   end
 
-  defp expected(key, _) when key in @code, do: "`#{key}` takes one expression or a `do` block"
-  defp expected(:nodes, limits), do: number(:nodes, limits.drillNodes)
-  defp expected(:keys, limits), do: number(:keys, limits.keys)
-  defp expected(:from, _), do: ~s(`from` takes a git ref, such as "origin/main")
-  defp expected(:repeat, limits), do: number(:repeat, limits.repeat)
+  defp usage_message(key, _) when key in @code_keys,
+    do: "`#{key}` takes one expression or a `do` block"
 
-  defp expected(:settle, %{duration: %{most: ms}}),
+  defp usage_message(:nodes, limits), do: range_message(:nodes, limits.drillNodes)
+  defp usage_message(:keys, limits), do: range_message(:keys, limits.keys)
+  defp usage_message(:from, _), do: ~s(`from` takes a git ref, such as "origin/main")
+  defp usage_message(:repeat, limits), do: range_message(:repeat, limits.repeat)
+
+  defp usage_message(:settle, %{duration: %{most: ms}}),
     do: ~s|`settle` takes a duration of up to #{div(ms, :timer.hours(1))}h, such as "30s" or "2m"|
 
-  defp expected(:unique_name, _), do: "`unique_name` takes one cluster-wide name"
+  defp usage_message(:unique_name, _), do: "`unique_name` takes one cluster-wide name"
 
-  defp expected(:console_name, _),
+  defp usage_message(:console_name, _),
     do: ~s(`console_name` takes a node name such as "debug" or "debug@127.0.0.1")
 
-  defp expected(:split, limits),
+  defp usage_message(:split, limits),
     do:
       "`split` takes the sizes of two or more sides, such as [3, 2], with at most #{limits.drillNodes.most} nodes in all"
 
-  defp expected(:scenarios, limits) do
+  defp usage_message(:scenarios, limits) do
     "`scenarios` takes a list of " <>
       Enum.map_join(limits.names, ", ", &":#{String.replace(&1, "-", "_")}") <>
       ", with at most #{limits.scenarios.most} items"
   end
 
-  defp expected(key, _) when is_map_key(@invariants, key),
+  defp usage_message(key, _) when is_map_key(@invariants, key),
     do: ~s(`#{key}` takes a name and an expression: #{key} "NAME", EXPRESSION)
 
-  defp expected(_key, _) do
+  defp usage_message(_key, _) do
     "expected nodes, split, scenarios, repeat, settle, console_name, setup, write, observe, " <>
       "steps, node_names, accept_unavailable, " <>
       "from, keys, start, change, read, remove, at_most_one, always, eventually or unique_name"
   end
 
-  defp number(key, limit), do: "`#{key}` is a number from #{limit.least} to #{limit.most}"
+  defp range_message(key, limit), do: "`#{key}` is a number from #{limit.least} to #{limit.most}"
 end

@@ -12,7 +12,7 @@ defmodule Netsplit.Drill.Elements do
   defp elements(%MapSet{} = set, path), do: items(Enum.sort(set), path)
 
   defp elements(map, path) when is_map(map) do
-    if Text.plain?(map),
+    if Text.scalar_struct?(map),
       do: [path <> Text.value(map)],
       else: map |> Map.drop([:__struct__, :__meta__]) |> Enum.sort() |> pairs(path)
   end

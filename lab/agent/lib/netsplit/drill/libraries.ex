@@ -20,8 +20,8 @@ defmodule Netsplit.Drill.Libraries do
   def read(processes) do
     Enum.concat([
       global(),
-      Enum.flat_map(named(processes, Horde.RegistryImpl), &horde/1),
-      Enum.flat_map(named(processes, :pg), &pg/1),
+      Enum.flat_map(registered_names(processes, Horde.RegistryImpl), &horde/1),
+      Enum.flat_map(registered_names(processes, :pg), &pg/1),
       Enum.flat_map(rows(:syn_table_names), &syn/1),
       swarm(),
       mnesia(),
@@ -33,15 +33,16 @@ defmodule Netsplit.Drill.Libraries do
   Returns `{description, function}` for each fact that needs a call to a library's process, and so
   may block.
   """
-  @spec questions([{pid, module}]) :: [{String.t(), function}]
-  def questions(processes) do
+  @spec blocking_queries([{pid, module}]) :: [{String.t(), function}]
+  def blocking_queries(processes) do
     supervisors =
-      for name <- named(processes, Horde.DynamicSupervisorImpl) do
-        {"the members of #{inspect(name)}", fn -> [horde_members(name, ask(name, :members))] end}
+      for name <- registered_names(processes, Horde.DynamicSupervisorImpl) do
+        {"the members of #{inspect(name)}",
+         fn -> [horde_members(name, call_server(name, :members))] end}
       end
 
     trackers =
-      for name <- named(processes, Phoenix.Tracker.Shard),
+      for name <- registered_names(processes, Phoenix.Tracker.Shard),
           do: {"the tracker #{inspect(name)}", fn -> tracker(name) end}
 
     peers =
@@ -54,14 +55,14 @@ defmodule Netsplit.Drill.Libraries do
 
   defp global do
     for name <- :global.registered_names(), pid <- [:global.whereis_name(name)], is_pid(pid) do
-      if Netsplit.Drill.Places.own?(name) or not tooling?(name),
+      if Netsplit.Drill.Places.own?(name) or not dev_dependency_name?(name),
         do: {:name, :global, Text.name(name), pid},
         else: {:tooling, Text.name(name)}
     end
   end
 
   # Whether the name belongs to a dev-only or test-only dependency, such as `Mox.Server`.
-  defp tooling?(name) when is_atom(name) do
+  defp dev_dependency_name?(name) when is_atom(name) do
     [namespace | _] = String.split(inspect(name), ".")
 
     Enum.any?(Mix.Project.config()[:deps] || [], fn dependency ->
@@ -73,7 +74,7 @@ defmodule Netsplit.Drill.Libraries do
     end)
   end
 
-  defp tooling?(_name), do: false
+  defp dev_dependency_name?(_name), do: false
 
   # `Horde.Registry.lookup/2` hides the keys of nodes that are not members, and so does this.
   defp horde(registry) do
@@ -130,7 +131,7 @@ defmodule Netsplit.Drill.Libraries do
   defp tracker(shard) do
     members =
       for {{topic, pid, key}, _meta, _tag} <-
-            Phoenix.Tracker.State.online_list(ask(shard, {:list, nil})),
+            Phoenix.Tracker.State.online_list(call_server(shard, {:list, nil})),
           do: "#{Text.name({topic, key})} #{Text.pid(pid)}"
 
     [{:view, :tracker, inspect(shard), members}]
@@ -143,10 +144,10 @@ defmodule Netsplit.Drill.Libraries do
     end
   end
 
-  defp ask(name, request), do: GenServer.call(name, request, :infinity)
+  defp call_server(name, request), do: GenServer.call(name, request, :infinity)
   defp labels(servers), do: for({_name, node} <- servers, do: Text.label(node))
 
-  defp named(processes, module) do
+  defp registered_names(processes, module) do
     for {pid, ^module} <- processes,
         {:registered_name, name} when is_atom(name) <- [Process.info(pid, :registered_name)],
         do: name

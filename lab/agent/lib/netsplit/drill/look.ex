@@ -11,10 +11,10 @@ defmodule Netsplit.Drill.Look do
 
   alias Netsplit.Drill.{Evaluation, Libraries, Ownership, Places, Processes, Program, State, Text}
 
-  @wait 1_000
-  @patient_wait 3_000
+  @wait_ms 1_000
+  @patient_wait_ms 3_000
   # When an unanswered query is killed. Exceeds the default timeout of `GenServer.call/2`.
-  @give_up 6_000
+  @kill_after_ms 6_000
   @states_per_module 16
 
   @doc """
@@ -32,9 +32,16 @@ defmodule Netsplit.Drill.Look do
 
   @impl true
   def handle_call({:take, patient?}, _from, state) do
-    wait = if patient?, do: @patient_wait, else: @wait
+    wait = if patient?, do: @patient_wait_ms, else: @wait_ms
     {processes, modules} = Processes.list(state.modules)
-    {answers, late} = ask(Libraries.questions(processes) ++ Program.questions(), state.late, wait)
+
+    {answers, late} =
+      run_queries(
+        Libraries.blocking_queries(processes) ++ Program.invariant_queries(),
+        state.late,
+        wait
+      )
+
     facts = answers ++ Libraries.read(processes)
 
     new =
@@ -46,7 +53,7 @@ defmodule Netsplit.Drill.Look do
     Enum.each(Map.keys(new), &Process.monitor/1)
     # List the processes again, or a name holder that started meanwhile would appear dead.
     {processes, modules} = Processes.list(modules)
-    holders = Map.merge(state.holders, adopted(new, processes))
+    holders = Map.merge(state.holders, holder_ownership(new, processes))
 
     names =
       for {:name, registry, name, holder} <- facts do
@@ -95,7 +102,7 @@ defmodule Netsplit.Drill.Look do
   end
 
   def handle_info({:whereis, name, from}, state) do
-    tell(from, {:is, {name, node()}, Process.whereis(name)})
+    send_to_agent(from, {:is, {name, node()}, Process.whereis(name)})
     {:noreply, state}
   end
 
@@ -128,9 +135,9 @@ defmodule Netsplit.Drill.Look do
 
   # Maps each name holder to whether it runs a library's module but was named or started by the
   # user. Oban and Ra leaders never count, since they are elected.
-  defp adopted(holders, _processes) when holders == %{}, do: %{}
+  defp holder_ownership(holders, _processes) when holders == %{}, do: %{}
 
-  defp adopted(holders, processes) do
+  defp holder_ownership(holders, processes) do
     modules = Map.new(processes)
 
     Map.new(holders, fn {pid, {registry, name}} ->
@@ -141,14 +148,14 @@ defmodule Netsplit.Drill.Look do
 
   # Returns the last known pid of a remote name, and requests an update for the next look.
   defp whereis({name, node}, remote) do
-    tell(node, {:whereis, name, node()})
+    send_to_agent(node, {:whereis, name, node()})
     remote[{name, node}]
   end
 
-  defp tell(node, message),
+  defp send_to_agent(node, message),
     do: Process.send({__MODULE__, node}, message, [:noconnect, :nosuspend])
 
-  defp ask(questions, late, wait) do
+  defp run_queries(questions, late, wait) do
     late = Enum.filter(late, fn {_, pid} -> Process.alive?(pid) end)
     deadline = System.monotonic_time(:millisecond) + wait
 
@@ -164,7 +171,7 @@ defmodule Netsplit.Drill.Look do
              Evaluation.await(task, max(deadline - System.monotonic_time(:millisecond), 0))}
 
     slow = for {what, {pid, _}, :timeout} <- results, do: {what, pid}
-    for {_, pid} <- slow, do: :timer.kill_after(@give_up - wait, pid)
+    for {_, pid} <- slow, do: :timer.kill_after(@kill_after_ms - wait, pid)
 
     answers =
       Enum.flat_map(results, fn

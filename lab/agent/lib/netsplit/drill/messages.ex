@@ -25,7 +25,7 @@ defmodule Netsplit.Drill.Messages do
   @spec shape(term) :: String.t() | nil
   def shape(%struct{}), do: "%#{inspect(struct)}{}"
   def shape(message) when is_atom(message), do: inspect(message)
-  def shape(message) when is_tuple(message), do: tagged(Tuple.to_list(message))
+  def shape(message) when is_tuple(message), do: tuple_shape(Tuple.to_list(message))
   def shape(_other), do: nil
 
   defp read(files) do
@@ -34,7 +34,7 @@ defmodule Netsplit.Drill.Messages do
     all =
       for {module, file} <- files,
           {function, _kind, _meta, clauses} <-
-            Outline.elixir(File.read!(file))[:definitions] || [],
+            Outline.elixir_debug_info(File.read!(file))[:definitions] || [],
           {meta, arguments, guards, body} <- clauses,
           meta[:file] == nil and meta[:line] != nil,
           do: %{
@@ -49,7 +49,7 @@ defmodule Netsplit.Drill.Messages do
 
     senders =
       for %{module: module, function: {name, _}} = clause <- all,
-          {shape, line} <- built(clause.body, clause.line),
+          {shape, line} <- message_literals(clause.body, clause.line),
           uniq: true,
           do: {shape, %{function: "#{inspect(module)}.#{name}", place: place(module, line)}}
 
@@ -58,11 +58,11 @@ defmodule Netsplit.Drill.Messages do
     for %{module: module, function: {name, _} = function, head: {[message | _], guards}} = clause <-
           all,
         function in @handlers,
-        shape = written(message) do
+        shape = ast_shape(message) do
       %{
         handler: "#{inspect(module)}.#{name}",
         message: shape,
-        pattern: :erlang.phash2(anonymous([message | guards])),
+        pattern: :erlang.phash2(strip_variables([message | guards])),
         place: place(module, clause.line),
         senders: Enum.take(senders[shape] || [], 8)
       }
@@ -73,36 +73,45 @@ defmodule Netsplit.Drill.Messages do
 
   # Returns `{shape, line}` for each message literal that is passed to a function or bound to a
   # variable. Literals have no line metadata, so they get the enclosing line.
-  defp built({:->, _, [_patterns, body]}, line), do: built(body, line)
-  defp built({:<-, meta, [_pattern, value]}, line), do: built(value, meta[:line] || line)
-  defp built({:=, meta, [_pattern, value]}, line), do: given([value], meta[:line] || line)
+  defp message_literals({:->, _, [_patterns, body]}, line), do: message_literals(body, line)
 
-  defp built({form, meta, arguments}, line) when is_list(arguments) do
+  defp message_literals({:<-, meta, [_pattern, value]}, line),
+    do: message_literals(value, meta[:line] || line)
+
+  defp message_literals({:=, meta, [_pattern, value]}, line),
+    do: messages_in_values([value], meta[:line] || line)
+
+  defp message_literals({form, meta, arguments}, line) when is_list(arguments) do
     line = meta[:line] || line
     call? = not is_atom(form) or not Macro.special_form?(form, length(arguments))
-    if call?, do: given(arguments, line), else: built(arguments, line)
+    if call?, do: messages_in_values(arguments, line), else: message_literals(arguments, line)
   end
 
-  defp built({left, right}, line), do: built([left, right], line)
-  defp built(list, line) when is_list(list), do: Enum.flat_map(list, &built(&1, line))
-  defp built(_leaf, _line), do: []
+  defp message_literals({left, right}, line), do: message_literals([left, right], line)
 
-  defp given(values, line),
-    do: for(value <- values, shape = written(value), do: {shape, line}) ++ built(values, line)
+  defp message_literals(list, line) when is_list(list),
+    do: Enum.flat_map(list, &message_literals(&1, line))
 
-  defp written({:=, _, [left, right]}), do: written(left) || written(right)
-  defp written({:%, _, [struct, _]}) when is_atom(struct), do: shape(%{__struct__: struct})
-  defp written({:{}, _, items}), do: tagged(items)
-  defp written({tag, value}), do: tagged([tag, value])
-  defp written(atom) when is_atom(atom), do: shape(atom)
-  defp written(_other), do: nil
+  defp message_literals(_leaf, _line), do: []
 
-  defp tagged([tag | values]) when is_atom(tag),
+  defp messages_in_values(values, line),
+    do:
+      for(value <- values, shape = ast_shape(value), do: {shape, line}) ++
+        message_literals(values, line)
+
+  defp ast_shape({:=, _, [left, right]}), do: ast_shape(left) || ast_shape(right)
+  defp ast_shape({:%, _, [struct, _]}) when is_atom(struct), do: shape(%{__struct__: struct})
+  defp ast_shape({:{}, _, items}), do: tuple_shape(items)
+  defp ast_shape({tag, value}), do: tuple_shape([tag, value])
+  defp ast_shape(atom) when is_atom(atom), do: shape(atom)
+  defp ast_shape(_other), do: nil
+
+  defp tuple_shape([tag | values]) when is_atom(tag),
     do: "{#{inspect(tag)}#{String.duplicate(", _", length(values))}}"
 
-  defp tagged(_items), do: nil
+  defp tuple_shape(_items), do: nil
 
-  defp anonymous(code) do
+  defp strip_variables(code) do
     Macro.prewalk(code, fn
       {name, _, context} when is_atom(name) and is_atom(context) -> :_
       {form, _meta, arguments} -> {form, [], arguments}

@@ -15,22 +15,26 @@ defmodule Netsplit.Drill.Outline do
     {:ok, {_, [compile_info: info]}} = :beam_lib.chunks(beam, [:compile_info])
 
     {line, facts} =
-      case {elixir(beam), beam} do
+      case {elixir_debug_info(beam), beam} do
         {%{definitions: definitions} = module, _} ->
           line = module[:line] || :erl_anno.line(module[:anno] || 1)
-          {line, Enum.flat_map(definitions, &definition/1)}
+          {line, Enum.flat_map(definitions, &definition_facts/1)}
 
         {nil, beam} ->
           {1,
-           with({:ok, forms} <- Netsplit.Rewrite.forms(beam), do: erlang(forms), else: (_ -> []))}
+           with(
+             {:ok, forms} <- Netsplit.Rewrite.forms(beam),
+             do: erlang_facts(forms),
+             else: (_ -> [])
+           )}
       end
 
     %{source: to_string(info[:source]), line: line, facts: List.keysort(facts, 1)}
   end
 
   @doc "The debug info of an Elixir module, in which macros, aliases and imports are expanded."
-  @spec elixir(binary) :: map | nil
-  def elixir(beam) do
+  @spec elixir_debug_info(binary) :: map | nil
+  def elixir_debug_info(beam) do
     case :beam_lib.chunks(beam, [:debug_info]) do
       {:ok, {_, [debug_info: {_, _, {:elixir_v1, module, _}}]}} -> module
       _other -> nil
@@ -60,7 +64,7 @@ defmodule Netsplit.Drill.Outline do
   def facts(_leaf, _line), do: []
 
   # Skip clauses with `:file` metadata: a macro generated them, and their lines refer to its file.
-  defp definition({{name, arity}, _kind, _meta, clauses}) do
+  defp definition_facts({{name, arity}, _kind, _meta, clauses}) do
     for {meta, _arguments, _guards, body} <- clauses,
         meta[:file] == nil,
         line <- List.wrap(meta[:line]),
@@ -68,15 +72,20 @@ defmodule Netsplit.Drill.Outline do
         do: fact
   end
 
-  defp erlang({:function, at, name, arity, clauses}),
-    do: [{{:def, name, arity}, :erl_anno.line(at)} | erlang(clauses)]
+  defp erlang_facts({:function, at, name, arity, clauses}),
+    do: [{{:def, name, arity}, :erl_anno.line(at)} | erlang_facts(clauses)]
 
-  defp erlang({:call, at, {:remote, _, {:atom, _, module}, {:atom, _, function}}, arguments}),
-    do: [{{:call, module, function, length(arguments)}, :erl_anno.line(at)} | erlang(arguments)]
+  defp erlang_facts(
+         {:call, at, {:remote, _, {:atom, _, module}, {:atom, _, function}}, arguments}
+       ),
+       do: [
+         {{:call, module, function, length(arguments)}, :erl_anno.line(at)}
+         | erlang_facts(arguments)
+       ]
 
-  defp erlang({:attribute, _, _, _}), do: []
-  defp erlang({:atom, at, atom}), do: [{{:atom, atom}, :erl_anno.line(at)}]
-  defp erlang(form) when is_tuple(form), do: erlang(Tuple.to_list(form))
-  defp erlang(forms) when is_list(forms), do: Enum.flat_map(forms, &erlang/1)
-  defp erlang(_leaf), do: []
+  defp erlang_facts({:attribute, _, _, _}), do: []
+  defp erlang_facts({:atom, at, atom}), do: [{{:atom, atom}, :erl_anno.line(at)}]
+  defp erlang_facts(form) when is_tuple(form), do: erlang_facts(Tuple.to_list(form))
+  defp erlang_facts(forms) when is_list(forms), do: Enum.flat_map(forms, &erlang_facts/1)
+  defp erlang_facts(_leaf), do: []
 end

@@ -7,7 +7,7 @@ defmodule Netsplit.Drill.Ownership do
   alias Netsplit.Drill.{Evaluation, Places}
 
   # These supervisors start any child they are given, so ownership depends on their ancestors.
-  @supervisors [
+  @generic_supervisors [
     DynamicSupervisor,
     PartitionSupervisor,
     Task.Supervisor,
@@ -21,7 +21,7 @@ defmodule Netsplit.Drill.Ownership do
   `modules` covers all local processes.
   """
   @spec own?(pid, String.t(), %{pid => module}) :: boolean
-  def own?(pid, name, modules), do: named?(name) or started?(pid, modules)
+  def own?(pid, name, modules), do: named_by_user?(name) or started_by_user?(pid, modules)
 
   @doc "Whether a Horde supervisor is among the ancestors. Cached in the process dictionary."
   @spec under_horde?(pid, %{pid => module}) :: boolean
@@ -44,14 +44,14 @@ defmodule Netsplit.Drill.Ownership do
          do: elem(List.keyfind(dictionary, :"$ancestors", 0, {nil, []}), 1)
   end
 
-  defp named?(name) do
+  defp named_by_user?(name) do
     unquoted = String.replace(name, ~r/:?"(?:[^"\\]|\\.)*"|#\w+<[^>]*>/, "")
     words = List.flatten(Regex.scan(~r/[A-Z][\w.]*|:\w+/, unquoted))
-    kinds = Enum.map(words, &Places.word/1)
+    kinds = Enum.map(words, &Places.classify_atom/1)
     :module in kinds or (kinds != [] and nil not in kinds)
   end
 
-  defp started?(pid, modules) do
+  defp started_by_user?(pid, modules) do
     ancestors = ancestors(pid)
     ancestors != nil and started_by?(ancestors, modules, own_application?(pid))
   end
@@ -63,18 +63,18 @@ defmodule Netsplit.Drill.Ownership do
 
     cond do
       module == Evaluation or Places.own?(module) -> true
-      passes_on?(module, parent, above) -> started_by?(above, modules, own_application?)
+      defers_to_ancestors?(module, parent, above) -> started_by?(above, modules, own_application?)
       true -> false
     end
   end
 
   # Whether to look further up the tree for the owner. A supervisor without a callback module may
   # belong to a library, unless it is the root or the user named it.
-  defp passes_on?(Supervisor.Default, parent, above),
-    do: length(above) <= 1 or Places.listed?(parent)
+  defp defers_to_ancestors?(Supervisor.Default, parent, above),
+    do: length(above) <= 1 or Places.in_supervisor?(parent)
 
-  defp passes_on?(module, _parent, _above),
-    do: module in [nil, :application_master | @supervisors]
+  defp defers_to_ancestors?(module, _parent, _above),
+    do: module in [nil, :application_master | @generic_supervisors]
 
   # A process outside any application counts as the user's: drill expressions run there.
   defp own_application?(pid) do

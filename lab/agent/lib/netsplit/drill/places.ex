@@ -6,7 +6,7 @@ defmodule Netsplit.Drill.Places do
 
   @type place :: %{path: Path.t(), line: pos_integer}
 
-  @naming [
+  @registration_calls [
     {:global, :register_name},
     {:global, :re_register_name},
     {Horde.Registry, :register},
@@ -68,25 +68,25 @@ defmodule Netsplit.Drill.Places do
   @doc "Where a supervisor of the user lists a library's module or a process name."
   @spec child(term) :: place | nil
   def child(atom) do
-    with %{} = place <- index().children[atom], do: refine(place, atom)
+    with %{} = place <- index().children[atom], do: refine_line(place, atom)
   end
 
   @doc "Whether a supervisor of the user mentions this module or process name."
-  @spec listed?(term) :: boolean
-  def listed?(name), do: is_map_key(index().children, name)
+  @spec in_supervisor?(term) :: boolean
+  def in_supervisor?(name), do: is_map_key(index().children, name)
 
   @doc """
   Classifies an inspected atom: `:module` for a user's module, `:name` if it occurs in a module
   that registers processes, or else nil.
   """
-  @spec word(String.t()) :: :module | :name | nil
-  def word(text), do: index().words[text]
+  @spec classify_atom(String.t()) :: :module | :name | nil
+  def classify_atom(text), do: index().words[text]
 
   @spec function(module, atom, arity) :: place | nil
   def function(module, name, arity) do
     with %{} = place <- module(module) do
       %{facts: facts, line: first} = Outline.read(index().files[module])
-      %{place | line: find(facts, &(&1 == {:def, name, arity})) || first}
+      %{place | line: find_line(facts, &(&1 == {:def, name, arity})) || first}
     end
   end
 
@@ -133,7 +133,7 @@ defmodule Netsplit.Drill.Places do
     landmarks =
       for {library, uses} <- @landmarks,
           place = Enum.find_value(uses, &first_use(outlines, &1)),
-          into: %{application: application(outlines, starters)},
+          into: %{application: application_place(outlines, starters)},
           do: {library, place}
 
     children =
@@ -145,19 +145,19 @@ defmodule Netsplit.Drill.Places do
           do: {atom, place(outline, line)}
 
     %{
-      modules: Map.new(outlines, &{&1.module, start(&1)}),
+      modules: Map.new(outlines, &{&1.module, start_place(&1)}),
       landmarks: landmarks,
       children: children,
-      words: words(outlines)
+      words: atom_classes(outlines)
     }
   end
 
   # Builds the table for `classify_atom/1`. A library's module name never counts as a name chosen
   # by the user, even if the user's code mentions it.
-  defp words(outlines) do
+  defp atom_classes(outlines) do
     atoms =
       for %{facts: facts} <- outlines,
-          find(facts, &names?/1),
+          find_line(facts, &registers_name?/1),
           {{:atom, atom}, _} <- facts,
           uniq: true,
           do: atom
@@ -167,23 +167,29 @@ defmodule Netsplit.Drill.Places do
     Map.new(names ++ for(%{module: module} <- outlines, do: {inspect(module), :module}))
   end
 
-  defp names?({:call, module, name, _}), do: {module, name} in @naming
-  defp names?(fact), do: fact in [{:atom, :global}, {:atom, :via}]
+  defp registers_name?({:call, module, name, _}), do: {module, name} in @registration_calls
+  defp registers_name?(fact), do: fact in [{:atom, :global}, {:atom, :via}]
 
   # A library that is compiled with the project is still a dependency.
   defp vendored?(path), do: path =~ ~r{\A(apps/[^/]+/)?(vendor\w*|third[_-]party)/}
 
   defp supervises?(%{facts: facts}),
     do:
-      find(facts, &match?({:call, Supervisor, name, _} when name in [:start_link, :init], &1)) !=
+      find_line(
+        facts,
+        &match?({:call, Supervisor, name, _} when name in [:start_link, :init], &1)
+      ) !=
         nil
 
-  defp start(%{facts: facts} = outline) do
+  defp start_place(%{facts: facts} = outline) do
     line =
-      find(facts, &match?({:call, module, name, _} when {module, name} in @naming, &1)) ||
-        find(facts, &starts_behaviour?/1) ||
-        find(facts, &match?({:def, :start_link, _}, &1)) ||
-        find(facts, &match?({:def, :init, _}, &1))
+      find_line(
+        facts,
+        &match?({:call, module, name, _} when {module, name} in @registration_calls, &1)
+      ) ||
+        find_line(facts, &starts_behaviour?/1) ||
+        find_line(facts, &match?({:def, :start_link, _}, &1)) ||
+        find_line(facts, &match?({:def, :init, _}, &1))
 
     place(outline, line || outline.line)
   end
@@ -193,17 +199,20 @@ defmodule Netsplit.Drill.Places do
 
   defp starts_behaviour?(_fact), do: false
 
-  defp application(outlines, starters) do
+  defp application_place(outlines, starters) do
     case Enum.find(outlines, &(&1.module in starters)) do
-      nil -> %{path: "mix.exs", line: 1}
-      outline -> place(outline, find(outline.facts, &(&1 == {:def, :start, 2})) || outline.line)
+      nil ->
+        %{path: "mix.exs", line: 1}
+
+      outline ->
+        place(outline, find_line(outline.facts, &(&1 == {:def, :start, 2})) || outline.line)
     end
   end
 
   defp first_use(outlines, {module, names}) do
     Enum.find_value(outlines, fn outline ->
       line =
-        find(
+        find_line(
           outline.facts,
           &Enum.any?(names, fn name -> match?({:call, ^module, ^name, _}, &1) end)
         )
@@ -214,14 +223,16 @@ defmodule Netsplit.Drill.Places do
 
   defp first_use(outlines, module) do
     Enum.find_value(outlines, fn outline ->
-      line = find(outline.facts, &(&1 == {:atom, module} or match?({:call, ^module, _, _}, &1)))
-      line && refine(place(outline, line), module)
+      line =
+        find_line(outline.facts, &(&1 == {:atom, module} or match?({:call, ^module, _, _}, &1)))
+
+      line && refine_line(place(outline, line), module)
     end)
   end
 
   # Debug info gives an atom the line of its enclosing expression. Searches the source from there
   # for the exact line.
-  defp refine(%{path: path, line: line} = place, atom) do
+  defp refine_line(%{path: path, line: line} = place, atom) do
     word = ~r/^[^#]*#{Regex.escape(inspect(atom))}(?!\w|\.[A-Z])/
 
     with {:ok, text} <- File.read(Path.expand(path, Netsplit.Node.project().root)),
@@ -233,7 +244,7 @@ defmodule Netsplit.Drill.Places do
     end
   end
 
-  defp find(facts, wanted?),
+  defp find_line(facts, wanted?),
     do: Enum.find_value(facts, fn {fact, line} -> if wanted?.(fact), do: line end)
 
   defp place(outline, line), do: %{path: outline.path, line: max(line, 1)}

@@ -5,7 +5,7 @@ defmodule Netsplit.Drill.Processes do
 
   alias Netsplit.Drill.{Evaluation, Places, Text}
 
-  @watched [
+  @watched_modules [
     Swarm.Tracker,
     Horde.RegistryImpl,
     Horde.DynamicSupervisorImpl,
@@ -15,7 +15,7 @@ defmodule Netsplit.Drill.Processes do
     :erpc
   ]
 
-  @calls [
+  @blocking_calls [
     gen: :do_call,
     gen_statem: :call_clean,
     gen_server: :rec_nodes,
@@ -29,10 +29,10 @@ defmodule Netsplit.Drill.Processes do
     "Elixir.Task": :await_many
   ]
 
-  @serving ~w(loop handle_msg try_dispatch try_handle_call try_handle_cast try_handle_info try_handle_continue)a
+  @server_loop_functions ~w(loop handle_msg try_dispatch try_handle_call try_handle_cast try_handle_info try_handle_continue)a
 
   # Larger processes get no backtrace, since it prints every term on the stack.
-  @largest_heap 500_000
+  @max_heap_words 500_000
 
   @doc """
   Returns `{processes, cache}`: the local processes with their modules, and a cache of the settled
@@ -65,12 +65,12 @@ defmodule Netsplit.Drill.Processes do
   # their initial call identifies them.
   defp callback_module(pid, {module, function, _})
        when module != :supervisor and function != :init do
-    with [current_stacktrace: stack, total_heap_size: heap] when heap <= @largest_heap <-
+    with [current_stacktrace: stack, total_heap_size: heap] when heap <= @max_heap_words <-
            Process.info(pid, [:current_stacktrace, :total_heap_size]),
-         true <- Enum.any?(stack, &serving?/1),
+         true <- Enum.any?(stack, &server_loop_frame?/1),
          {_, trace} <- Process.info(pid, :backtrace),
          false <- String.contains?(trace, "'Elixir.Agent.Server'"),
-         slots = Regex.scan(module_slot(), trace, capture: :all_but_first),
+         slots = Regex.scan(module_slot_regex(), trace, capture: :all_but_first),
          [callback] <- for([name] <- slots, own <- own_server(name), uniq: true, do: own) do
       callback
     else
@@ -80,10 +80,11 @@ defmodule Netsplit.Drill.Processes do
 
   defp callback_module(_pid, _recorded), do: nil
 
-  defp module_slot,
+  defp module_slot_regex,
     do: ~r/^y\(\d+\) +(?:\{(?:callback_cache|server_data),.*fun )?'(Elixir\.[\w.]+)'/m
 
-  defp serving?({module, function, _, _}), do: module == :gen_server and function in @serving
+  defp server_loop_frame?({module, function, _, _}),
+    do: module == :gen_server and function in @server_loop_functions
 
   defp own_server(name) do
     module = String.to_existing_atom(name)
@@ -110,7 +111,7 @@ defmodule Netsplit.Drill.Processes do
              do: :server
 
         _ ->
-          if Enum.any?(stack, &serving?/1), do: :server
+          if Enum.any?(stack, &server_loop_frame?/1), do: :server
       end
     end
   end
@@ -139,9 +140,9 @@ defmodule Netsplit.Drill.Processes do
   def describe(processes, holders, whereis) do
     for {pid, module} <- processes,
         listed? <- [Places.own?(module) or is_map_key(holders, pid)],
-        listed? or module in @watched,
+        listed? or module in @watched_modules,
         {:current_function, current} <- [Process.info(pid, :current_function)],
-        waits <- [if(calling?(current), do: waits(pid, whereis))],
+        waits <- [if(blocking_frame?(current), do: pending_call(pid, whereis))],
         listed? or waits != nil or module != :erpc,
         into: %{} do
       process = Places.put(%{module: inspect(module)}, Places.module(module))
@@ -163,14 +164,15 @@ defmodule Netsplit.Drill.Processes do
     end
   end
 
-  defp calling?(frame), do: is_tuple(frame) and {elem(frame, 0), elem(frame, 1)} in @calls
+  defp blocking_frame?(frame),
+    do: is_tuple(frame) and {elem(frame, 0), elem(frame, 1)} in @blocking_calls
 
-  defp waits(pid, whereis) do
+  defp pending_call(pid, whereis) do
     with [current_stacktrace: [top | _] = stack, monitors: monitors, total_heap_size: heap] <-
            Process.info(pid, [:current_stacktrace, :monitors, :total_heap_size]),
-         true <- calling?(top),
+         true <- blocking_frame?(top),
          {_, trace} <-
-           Process.info(pid, if(heap > @largest_heap, do: :reductions, else: :backtrace)) do
+           Process.info(pid, if(heap > @max_heap_words, do: :reductions, else: :backtrace)) do
       # Identify the pending call by its reference, which only the backtrace exposes.
       trace = to_string(trace)
       references = Regex.scan(~r/#Ref<[\d.]+>/, trace)

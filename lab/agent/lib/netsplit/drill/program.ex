@@ -11,10 +11,10 @@ defmodule Netsplit.Drill.Program do
   alias Netsplit.Source
 
   @module Netsplit.Drill.Expressions
-  @rebuilt Netsplit.Drill.OwnVersion
+  @rebuilt_module Netsplit.Drill.OwnVersion
   @closures {__MODULE__, :closures}
   @observe_timeout 10_000
-  @refusals [:error, :timeout, :aborted, :badrpc]
+  @failure_tags [:error, :timeout, :aborted, :badrpc]
 
   @doc """
   Compiles the drill. Returns its invariants and targets (the location of the user function that
@@ -31,14 +31,14 @@ defmodule Netsplit.Drill.Program do
 
     names = for %{kind: "unique-name", key: key} <- invariants, do: key
     beam = if parts != [], do: build(@module, program[:prelude], parts, names)
-    {expanded, helpers} = if beam, do: expanded(beam), else: {[], []}
+    {expanded, helpers} = if beam, do: expanded_code(beam), else: {[], []}
     calls = Map.new(expanded, fn {key, code} -> {key, calls(code)} end)
     if program[:steps], do: check_script(expanded[:steps], helpers, program.steps)
-    for {key, source} <- parts, call <- calls[key] || [], do: check(call, source)
+    for {key, source} <- parts, call <- calls[key] || [], do: check_defined(call, source)
     targets = Map.new(calls, fn {key, calls} -> {key, target(calls)} end)
     own = for {key, code} <- expanded, !targets[key], reaches_own?(code, helpers), do: key
 
-    code = beam && Clock.rewritten(beam)
+    code = beam && Clock.rewrite_or_keep(beam)
     if code != beam, do: load(code)
 
     :persistent_term.put(__MODULE__, %{
@@ -95,7 +95,7 @@ defmodule Netsplit.Drill.Program do
 
       %{error: error, line: line} ->
         error = if quoted[:steps], do: Script.Syntax.explain(error), else: error
-        raise "#{at(path, line)}the drill does not compile: #{error}"
+        raise "#{location_prefix(path, line)}the drill does not compile: #{error}"
     end
   end
 
@@ -109,13 +109,13 @@ defmodule Netsplit.Drill.Program do
 
   defp closure(_key, code), do: quote(do: fn -> unquote(code) end)
 
-  defp at(nil, _line), do: ""
-  defp at(path, line) when line in [nil, 0], do: "#{path}: "
-  defp at(path, line), do: "#{path}:#{line}: "
+  defp location_prefix(nil, _line), do: ""
+  defp location_prefix(path, line) when line in [nil, 0], do: "#{path}: "
+  defp location_prefix(path, line), do: "#{path}:#{line}: "
 
   # Returns the macro-expanded AST of each drill expression, and of the file's helper functions.
-  defp expanded(beam) do
-    definitions = (Outline.elixir(beam) || %{})[:definitions] || []
+  defp expanded_code(beam) do
+    definitions = (Outline.elixir_debug_info(beam) || %{})[:definitions] || []
 
     bodies =
       for {{name, _}, _, _, clauses} <- definitions, {_, _, _, body} <- clauses, do: {name, body}
@@ -146,13 +146,13 @@ defmodule Netsplit.Drill.Program do
 
   # One of the user's modules, or a name that their supervisor gives to a process.
   defp own?({:atom, atom}),
-    do: Places.own?(atom) or (Places.listed?(atom) and not Code.ensure_loaded?(atom))
+    do: Places.own?(atom) or (Places.in_supervisor?(atom) and not Code.ensure_loaded?(atom))
 
   # Rejects calls to undefined functions up front, at their own line, instead of letting them fail
   # inside `on`. Follows helper functions.
   defp check_script(code, helpers, source) do
     for {{:call, module, name, arity}, line} <- Outline.facts(code, source.place.line),
-        do: check({module, name, arity}, put_in(source.place.line, line))
+        do: check_defined({module, name, arity}, put_in(source.place.line, line))
 
     {called, others} = split_called(code, helpers)
     if called != [], do: check_script(Keyword.values(called), others, source)
@@ -164,10 +164,10 @@ defmodule Netsplit.Drill.Program do
   end
 
   # `and` and `or` may expand to operators of `:erlang`, which are not functions.
-  defp check({module, name, arity}, source) do
+  defp check_defined({module, name, arity}, source) do
     unless module == :erlang or
              (Code.ensure_loaded?(module) and function_exported?(module, name, arity)) do
-      raise "#{at(source[:place][:path], source[:place][:line])}`#{Text.one_line(source.text)}` calls " <>
+      raise "#{location_prefix(source[:place][:path], source[:place][:line])}`#{Text.one_line(source.text)}` calls " <>
               "#{Exception.format_mfa(module, name, arity)}, which is undefined or private."
     end
   end
@@ -178,16 +178,16 @@ defmodule Netsplit.Drill.Program do
   defp describe(%{kind: kind, key: key, expression: expression} = invariant, target, own?) do
     name =
       if kind == "unique-name",
-        do: registered(apply(@module, :__names__, [])[key]),
+        do: name_text(apply(@module, :__names__, [])[key]),
         else: invariant.name
 
     described = if own?, do: %{kind: kind, name: name, own: true}, else: %{kind: kind, name: name}
     described |> Places.put(expression[:place]) |> Places.put(:target, target)
   end
 
-  defp registered({:global, name}), do: Text.name(name)
-  defp registered({:via, _registry, name}), do: Text.name(name)
-  defp registered(name), do: Text.name(name)
+  defp name_text({:global, name}), do: Text.name(name)
+  defp name_text({:via, _registry, name}), do: Text.name(name)
+  defp name_text(name), do: Text.name(name)
 
   defp closures, do: apply(@module, :__drill__, [])
 
@@ -246,20 +246,20 @@ defmodule Netsplit.Drill.Program do
     given = quote(do: unquote(pattern) = :persistent_term.get(unquote(@closures)).variables)
 
     build(
-      @rebuilt,
+      @rebuilt_module,
       prelude,
       [{:setup, Source.source({:__block__, [], directives ++ [given]}, 1)} | others],
       names
     )
 
-    :persistent_term.put(@closures, apply(@rebuilt, :__drill__, []))
+    :persistent_term.put(@closures, apply(@rebuilt_module, :__drill__, []))
   end
 
   @doc """
   Returns a query for each invariant that must hold even during a fault, to run in each look.
   """
-  @spec questions() :: [{String.t(), function}]
-  def questions do
+  @spec invariant_queries() :: [{String.t(), function}]
+  def invariant_queries do
     for %{kind: kind, name: name, key: key} <- :persistent_term.get(__MODULE__).invariants,
         kind != "eventually",
         holds? = part(key),
@@ -276,7 +276,10 @@ defmodule Netsplit.Drill.Program do
   # Reject other values: `{:error, :no_quorum}` and `:follower` are truthy, and would make every
   # node a leader.
   defp facts(_kind, name, value) do
-    [{:unread, "the invariant #{inspect(name)}: it returned #{answer(value)}, not true or false"}]
+    [
+      {:unread,
+       "the invariant #{inspect(name)}: it returned #{short_text(value)}, not true or false"}
+    ]
   end
 
   @doc """
@@ -292,19 +295,25 @@ defmodule Netsplit.Drill.Program do
           do: {name, holds?}
 
     observed = if part(:observe), do: %{observed: observe(known)}, else: %{}
-    if goals == [], do: observed, else: Map.put(observed, :unmet, Enum.flat_map(goals, &unmet/1))
+
+    if goals == [],
+      do: observed,
+      else: Map.put(observed, :unmet, Enum.flat_map(goals, &unmet_goal/1))
   end
 
-  defp unmet({name, holds?}) do
+  defp unmet_goal({name, holds?}) do
     case evaluate(holds?) do
-      {:ok, value} -> if refused?(value), do: [%{name: name, answer: answer(value)}], else: []
-      {:error, why} -> [%{name: name, answer: why}]
+      {:ok, value} ->
+        if failure_value?(value), do: [%{name: name, answer: short_text(value)}], else: []
+
+      {:error, why} ->
+        [%{name: name, answer: why}]
     end
   end
 
   defp observe(known) do
     case evaluate(part!(:observe)) do
-      {:ok, value} -> if part(:write), do: counters(value), else: summary(value, known)
+      {:ok, value} -> if part(:write), do: stored_counters(value), else: summary(value, known)
       {:error, why} -> %{error: why}
     end
   end
@@ -320,9 +329,9 @@ defmodule Netsplit.Drill.Program do
     if summary.digest in known, do: summary, else: Map.put(summary, :elements, Elements.of(value))
   end
 
-  defp answer(value), do: Text.shorten(Text.value(value))
+  defp short_text(value), do: Text.shorten(Text.value(value))
 
-  defp counters(value) do
+  defp stored_counters(value) do
     items = items(value)
 
     if items != nil and Enum.all?(items, &is_integer/1) do
@@ -330,7 +339,7 @@ defmodule Netsplit.Drill.Program do
     else
       %{
         error:
-          "it returned #{answer(value)}. With `write`, it must return the stored " <>
+          "it returned #{short_text(value)}. With `write`, it must return the stored " <>
             "values of `i`: a list, a MapSet or the keys of a map, also inside `{:ok, …}`"
       }
     end
@@ -346,24 +355,24 @@ defmodule Netsplit.Drill.Program do
   def write(i, timeout) do
     write = part!(:write)
 
-    case Evaluation.run(fn -> attempt(write, i) end, timeout) do
+    case Evaluation.run(fn -> try_write(write, i) end, timeout) do
       {:ok, outcome} -> outcome
       {:error, why} -> unacknowledged(why)
       :timeout -> unacknowledged("no answer within #{timeout} ms")
     end
   end
 
-  defp attempt(write, i) do
+  defp try_write(write, i) do
     value = write.(i)
-    if refused?(value), do: unacknowledged(Text.value(value)), else: %{acknowledged: true}
+    if failure_value?(value), do: unacknowledged(Text.value(value)), else: %{acknowledged: true}
   catch
     kind, reason ->
       why = Text.failure(kind, reason, __STACKTRACE__)
       Places.put(unacknowledged(why), Places.frame(__STACKTRACE__))
   end
 
-  defp refused?(value) when tuple_size(value) > 0, do: elem(value, 0) in @refusals
-  defp refused?(value), do: value in [nil, false, :error, :timeout]
+  defp failure_value?(value) when tuple_size(value) > 0, do: elem(value, 0) in @failure_tags
+  defp failure_value?(value), do: value in [nil, false, :error, :timeout]
 
   defp unacknowledged(answer), do: %{acknowledged: false, answer: Text.shorten(answer)}
 

@@ -13,16 +13,16 @@ defmodule Netsplit.Drill.Reports do
 
   # These modules get their own log level, so the application's level cannot suppress their
   # reports.
-  @loggers [:proc_lib, :supervisor, :application_controller]
+  @otp_report_modules [:proc_lib, :supervisor, :application_controller]
   # Reports that differ only in their reason are sent at most once per interval.
-  @interval 1_000
+  @throttle_ms 1_000
   # The limit is generous because the cause of a failed boot comes last, after every supervisor.
-  @longest_exit 4_000
+  @max_exit_length 4_000
 
   @spec start() :: :ok
   def start do
     GenServer.start(__MODULE__, nil, name: __MODULE__)
-    :logger.set_module_level(@loggers, :notice)
+    :logger.set_module_level(@otp_report_modules, :notice)
     attach()
   end
 
@@ -51,8 +51,8 @@ defmodule Netsplit.Drill.Reports do
   def crashes, do: GenServer.call(__MODULE__, :crashes)
 
   @doc "Reports an error that OTP does not log as a crash."
-  @spec failure(:job | :call, module, {:error, term, list}) :: :ok
-  def failure(within, module, error),
+  @spec report_failure(:job | :call, module, {:error, term, list}) :: :ok
+  def report_failure(within, module, error),
     do: GenServer.cast(__MODULE__, {:crash, within, module, error})
 
   @doc false
@@ -65,15 +65,15 @@ defmodule Netsplit.Drill.Reports do
       event -> GenServer.cast(__MODULE__, event)
     end
 
-    if hidden?(level, meta), do: :stop, else: :ignore
+    if below_app_level?(level, meta), do: :stop, else: :ignore
   catch
     # Logger removes a filter that fails.
     _, _ -> :ignore
   end
 
   # Whether to drop an event that the application's own log level would have suppressed.
-  defp hidden?(level, meta) do
-    forced? = match?(%{mfa: {module, _, _}} when module in @loggers, meta)
+  defp below_app_level?(level, meta) do
+    forced? = match?(%{mfa: {module, _, _}} when module in @otp_report_modules, meta)
 
     wanted =
       :persistent_term.get(__MODULE__, nil) || (forced? && :logger.get_primary_config().level)
@@ -120,7 +120,7 @@ defmodule Netsplit.Drill.Reports do
   # During a deploy, treat an unhandled message as a crash. The default `handle_info/2` only logs
   # it.
   defp event({:report, %{label: {GenServer, :no_handle_info}, report: report}}, _meta) do
-    if Swallowed.watched?(),
+    if Swallowed.enabled?(),
       do:
         {:crash, nil, report.module,
          {:error, :function_clause, [{report.module, :handle_info, [report.message, nil], []}]}}
@@ -154,14 +154,14 @@ defmodule Netsplit.Drill.Reports do
     {kind, reason, stack} = unwrap(kind, reason, stack)
     module = module || Blame.own_module(Enum.reverse(stack)) || elem(List.last(stack), 0)
     place = Places.frame(stack) || Places.module(module)
-    state = update_in(state.blame, &Blame.crashed(&1, pid, module, place))
+    state = update_in(state.blame, &Blame.record_crash(&1, pid, module, place))
     state = if place, do: %{state | crashes: {elem(state.crashes, 0) + 1, module}}, else: state
     report = Places.put(%{kind: "crash", module: inspect(module)}, place)
     report = if pid == :job, do: Map.put(report, :inJob, true), else: report
-    report = Map.merge(report, unmatched(reason, stack))
+    report = Map.merge(report, unmatched_message(reason, stack))
 
     emit(state, report, fn ->
-      %{reason: Text.failure(kind, reason, stack) <> given(reason, stack)}
+      %{reason: Text.failure(kind, reason, stack) <> unmatched_argument_text(reason, stack)}
     end)
   end
 
@@ -170,16 +170,20 @@ defmodule Netsplit.Drill.Reports do
     state = %{state | blame: blame}
 
     if report.errorContext == :shutdown do
-      name = supervisor(report.supervisor)
+      name = supervisor_name(report.supervisor)
       gave_up = %{kind: "supervisor-gave-up", supervisor: name, module: inspect(module)}
-      emit(state, gave_up |> Map.merge(subtree(report.offender)) |> Places.put(place))
+
+      emit(
+        state,
+        gave_up |> Map.merge(child_supervisor_field(report.offender)) |> Places.put(place)
+      )
     else
       state
     end
   end
 
   defp report({:child, %{offender: offender, reason: reason}}, state) do
-    case Blame.unreported(state.blame, offender) do
+    case Blame.unreported_child(state.blame, offender) do
       nil ->
         state
 
@@ -190,31 +194,31 @@ defmodule Netsplit.Drill.Reports do
   end
 
   defp report({:exit, application, reason}, state) do
-    place = Blame.application(state.blame, application, reason)
+    place = Blame.application_exit_place(state.blame, application, reason)
     report = Places.put(%{kind: "application-exit", application: application}, place)
-    text = fn -> Text.one_line(Application.format_error(reason), @longest_exit) end
+    text = fn -> Text.one_line(Application.format_error(reason), @max_exit_length) end
     emit(state, report, fn -> %{reason: text.()} end)
   end
 
   defp report(:mnesia, state), do: emit(state, %{kind: "mnesia-inconsistent"})
 
   # During a deploy, formats the message or job arguments that matched no clause.
-  defp given(reason, [{_, _, [first | _], _} | _])
+  defp unmatched_argument_text(reason, [{_, _, [first | _], _} | _])
        when reason == :function_clause or is_struct(reason, FunctionClauseError) do
     value = if is_struct(first, Oban.Job), do: first.args, else: first
-    if Swallowed.watched?(), do: ", given #{Text.shorten(Text.value(value), 160)}", else: ""
+    if Swallowed.enabled?(), do: ", given #{Text.shorten(Text.value(value), 160)}", else: ""
   end
 
-  defp given(_reason, _stack), do: ""
+  defp unmatched_argument_text(_reason, _stack), do: ""
 
-  defp unmatched(reason, [{_, handler, [message | _], _} | _])
+  defp unmatched_message(reason, [{_, handler, [message | _], _} | _])
        when handler in [:handle_call, :handle_cast, :handle_info] and
               (reason == :function_clause or is_struct(reason, FunctionClauseError)) do
-    shape = Swallowed.watched?() && Messages.shape(message)
+    shape = Swallowed.enabled?() && Messages.shape(message)
     if shape, do: %{message: shape}, else: %{}
   end
 
-  defp unmatched(_reason, _stack), do: %{}
+  defp unmatched_message(_reason, _stack), do: %{}
 
   # A failed task exits with `{error, stacktrace}`.
   defp unwrap(:exit, {reason, [{_, _, _, location} | _] = stack}, _stack) when is_list(location),
@@ -224,20 +228,20 @@ defmodule Netsplit.Drill.Reports do
 
   defp unwrap(kind, reason, stack), do: {kind, reason, stack}
 
-  defp subtree(offender) do
+  defp child_supervisor_field(offender) do
     {module, _, _} = offender[:mfargs] || offender[:mfa]
     id = if offender[:id] in [nil, :undefined], do: module, else: offender[:id]
     if offender[:child_type] == :supervisor, do: %{child: Text.name(id)}, else: %{}
   end
 
-  defp supervisor({:via, _registry, name}), do: Text.name(name)
-  defp supervisor({_pid_or_scope, name}), do: Text.name(name)
-  defp supervisor(name), do: Text.name(name)
+  defp supervisor_name({:via, _registry, name}), do: Text.name(name)
+  defp supervisor_name({_pid_or_scope, name}), do: Text.name(name)
+  defp supervisor_name(name), do: Text.name(name)
 
   defp emit(state, report, details \\ fn -> %{} end) do
     now = System.monotonic_time(:millisecond)
 
-    if now - Map.get(state.sent, report, now - @interval) >= @interval do
+    if now - Map.get(state.sent, report, now - @throttle_ms) >= @throttle_ms do
       Netsplit.Control.emit(:drill_report, Map.merge(report, details.()))
       put_in(state.sent[report], now)
     else

@@ -74,7 +74,7 @@ defmodule Netsplit.Drill.Script do
   @doc "Returns what the function returns on the node, or raises, exits or throws as it does."
   @spec on(term, function, term, site) :: term
   def on(nodes, function, options, site) when is_list(nodes),
-    do: Answers.of_several(Enum.map(nodes, &on(&1, function, options, site)))
+    do: Answers.mark_per_node(Enum.map(nodes, &on(&1, function, options, site)))
 
   def on(%MapSet{} = nodes, function, options, site),
     do: on(Enum.sort(nodes), function, options, site)
@@ -93,7 +93,7 @@ defmodule Netsplit.Drill.Script do
 
       %{result: result, failure: text} ->
         case Remote.decode(result) do
-          {:ok, value} -> Answers.of_one(value)
+          {:ok, value} -> Answers.mark_single(value)
           {kind, reason, stack} -> Ending.raise_remote(text, site, kind, reason, stack)
         end
     end
@@ -148,7 +148,7 @@ defmodule Netsplit.Drill.Script do
         %{outcome: :invalid} ->
           # Retry errors in the script itself, since `hd(leaders)` may succeed later. Re-raise
           # them after the deadline.
-          if Ending.noted(reason) || now() >= Process.get(@deadline),
+          if Ending.recorded_ending(reason) || now() >= Process.get(@deadline),
             do: :erlang.raise(kind, reason, __STACKTRACE__),
             else: {:unmet, []}
       end
@@ -176,7 +176,7 @@ defmodule Netsplit.Drill.Script do
   end
 
   defp command(name, fields, site) do
-    unless :persistent_term.get(__MODULE__, nil) || (name in @queries and Remote.inside?()),
+    unless :persistent_term.get(__MODULE__, nil) || (name in @queries and Remote.inside_on?()),
       do: refuse("`#{name}` works only in `steps`, and not inside `on`. Move it.", site)
 
     command = fields |> Map.merge(site) |> Map.put(:step, name)

@@ -7,8 +7,8 @@ defmodule Netsplit.Drill.State do
 
   @timeout 200
   @depth 3
-  @most_fields 40
-  @largest_heap 500_000
+  @max_fields 40
+  @max_heap_words 500_000
 
   @doc """
   Reads the state of each process, skipping non-servers, very large heaps and timeouts. Reading
@@ -24,7 +24,7 @@ defmodule Netsplit.Drill.State do
     asked =
       for pid <- others,
           Processes.behaviour(pid) == :server,
-          {_, heap} when heap <= @largest_heap <- [Process.info(pid, :total_heap_size)],
+          {_, heap} when heap <= @max_heap_words <- [Process.info(pid, :total_heap_size)],
           last <- [known[pid]],
           owned = tables[pid] || [],
           do: {pid, Evaluation.start(fn -> read(pid, owned, last) end)}
@@ -48,7 +48,7 @@ defmodule Netsplit.Drill.State do
           do: {"rows of #{inspect(:ets.info(table, :name))}", :ets.info(table, :size)}
 
     fields =
-      for {field, value} <- Enum.take(fields(state, "state", @depth) ++ rows, @most_fields),
+      for {field, value} <- Enum.take(fields(state, "state", @depth) ++ rows, @max_fields),
           do: %{
             field: field,
             text: Text.shorten("#{field}: #{Text.value(value)}"),
@@ -60,13 +60,13 @@ defmodule Netsplit.Drill.State do
 
   @doc "Hashes a value, ignoring pids, timers, timestamps, node names and list order."
   @spec digest(term) :: String.t()
-  def digest(value), do: Integer.to_string(:erlang.phash2(comparable(value), 2 ** 32), 36)
+  def digest(value), do: Integer.to_string(:erlang.phash2(normalize(value), 2 ** 32), 36)
 
   defp fields(map, path, depth)
-       when map_size(map) in 1..@most_fields and depth > 0 and not is_struct(map, MapSet) do
+       when map_size(map) in 1..@max_fields and depth > 0 and not is_struct(map, MapSet) do
     pairs = map |> Map.drop([:__struct__, :__meta__]) |> Enum.sort()
 
-    if Keyword.keyword?(pairs) and not Text.plain?(map),
+    if Keyword.keyword?(pairs) and not Text.scalar_struct?(map),
       do: Enum.flat_map(pairs, fn {key, value} -> fields(value, "#{path}.#{key}", depth - 1) end),
       else: [{path, map}]
   end
@@ -80,26 +80,26 @@ defmodule Netsplit.Drill.State do
 
   defp fields(value, path, _depth), do: [{path, value}]
 
-  defp comparable(%struct{}) when struct in [DateTime, NaiveDateTime, Time], do: nil
-  defp comparable(map) when is_map(map), do: {comparable(Map.to_list(map))}
+  defp normalize(%struct{}) when struct in [DateTime, NaiveDateTime, Time], do: nil
+  defp normalize(map) when is_map(map), do: {normalize(Map.to_list(map))}
 
-  defp comparable(list) when length(list) >= 0,
+  defp normalize(list) when length(list) >= 0,
     do:
       Enum.sort(
         for item <- list,
-            kept <- [comparable(item)],
+            kept <- [normalize(item)],
             kept != nil or is_integer(item) or is_struct(item),
             do: kept
       )
 
-  defp comparable(tuple) when is_tuple(tuple),
-    do: tuple |> Tuple.to_list() |> Enum.map(&comparable/1) |> List.to_tuple()
+  defp normalize(tuple) when is_tuple(tuple),
+    do: tuple |> Tuple.to_list() |> Enum.map(&normalize/1) |> List.to_tuple()
 
-  defp comparable(atom) when is_atom(atom),
+  defp normalize(atom) when is_atom(atom),
     do: if(String.contains?("#{atom}", "@"), do: nil, else: atom)
 
   # Treat a large integer as a system or monotonic timestamp.
-  defp comparable(number) when is_integer(number) and abs(number) > 500_000_000, do: nil
-  defp comparable(value) when is_number(value) or is_bitstring(value), do: value
-  defp comparable(_opaque), do: nil
+  defp normalize(number) when is_integer(number) and abs(number) > 500_000_000, do: nil
+  defp normalize(value) when is_number(value) or is_bitstring(value), do: value
+  defp normalize(_opaque), do: nil
 end

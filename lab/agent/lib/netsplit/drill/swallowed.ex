@@ -12,8 +12,8 @@ defmodule Netsplit.Drill.Swallowed do
     Netsplit.Patch.replace(:erpc, [execute_call: 4], {__MODULE__, :remote_call})
   end
 
-  @spec watched?() :: boolean
-  def watched?, do: :persistent_term.get(__MODULE__, false)
+  @spec enabled?() :: boolean
+  def enabled?, do: :persistent_term.get(__MODULE__, false)
 
   @doc """
   Attaches the handler for failed Oban jobs. Called at each look, because telemetry only starts
@@ -21,7 +21,7 @@ defmodule Netsplit.Drill.Swallowed do
   """
   @spec attach() :: term
   def attach do
-    if watched?() && Process.whereis(:telemetry_handler_table),
+    if enabled?() && Process.whereis(:telemetry_handler_table),
       do:
         apply(:telemetry, :attach, [__MODULE__, [:oban, :job, :exception], &__MODULE__.job/4, nil])
   catch
@@ -32,7 +32,7 @@ defmodule Netsplit.Drill.Swallowed do
   @spec job([atom], map, map, nil) :: :ok
   def job(_event, _measurements, meta, nil) do
     error = {:error, meta[:reason] || meta[:error], meta[:stacktrace] || []}
-    Reports.failure(:job, Module.concat([meta.worker]), error)
+    Reports.report_failure(:job, Module.concat([meta.worker]), error)
   end
 
   @doc """
@@ -48,10 +48,10 @@ defmodule Netsplit.Drill.Swallowed do
 
     case Enum.sort(callers) do
       [] ->
-        Reports.failure(:call, module, {:error, :undef, [frame]})
+        Reports.report_failure(:call, module, {:error, :undef, [frame]})
 
       [{false, caller} | _] ->
-        Reports.failure(:call, elem(caller, 0), {:error, :undef, [frame, caller]})
+        Reports.report_failure(:call, elem(caller, 0), {:error, :undef, [frame, caller]})
 
       _all_expect_it ->
         :ok
@@ -82,7 +82,7 @@ defmodule Netsplit.Drill.Swallowed do
       exit(reply)
 
     :exit, {_, :error, reason, stack} = reply ->
-      Reports.failure(:call, module, {:error, reason, stack})
+      Reports.report_failure(:call, module, {:error, reason, stack})
       exit(reply)
   end
 end

@@ -1,8 +1,8 @@
 defmodule Netsplit.Drill.Text do
   @moduledoc "Prints terms so that every node prints the same. `inspect/1` does not, for pids and maps."
 
-  @inspected [Date, Time, NaiveDateTime, DateTime, Decimal, Range, Regex]
-  @longest 300
+  @scalar_structs [Date, Time, NaiveDateTime, DateTime, Decimal, Range, Regex]
+  @max_length 300
 
   @spec put_labels(%{String.t() => String.t()}) :: :ok
   def put_labels(labels), do: :persistent_term.put(__MODULE__, labels)
@@ -24,17 +24,17 @@ defmodule Netsplit.Drill.Text do
   @doc "Formats a registered name or group. Distinct terms give distinct strings."
   @spec name(term) :: String.t()
   def name(term) do
-    text = IO.iodata_to_binary(print(term, &identity/1))
-    if byte_size(text) > @longest, do: "#{shorten(text)} #{digest(text)}", else: text
+    text = IO.iodata_to_binary(print(term, &opaque_with_id/1))
+    if byte_size(text) > @max_length, do: "#{shorten(text)} #{digest(text)}", else: text
   end
 
   @doc "A value in full, without the identity of its pids, references, ports and functions."
   @spec value(term) :: String.t()
-  def value(term), do: IO.iodata_to_binary(print(term, &kind/1))
+  def value(term), do: IO.iodata_to_binary(print(term, &opaque_placeholder/1))
 
   @doc "Whether a map is a struct that prints as one value, such as a date."
-  @spec plain?(map) :: boolean
-  def plain?(map), do: Map.get(map, :__struct__) in @inspected
+  @spec scalar_struct?(map) :: boolean
+  def scalar_struct?(map), do: Map.get(map, :__struct__) in @scalar_structs
 
   @doc "Why a process or an expression failed, on one line."
   @spec failure(:error | :exit | :throw, term, Exception.stacktrace()) :: String.t()
@@ -53,7 +53,7 @@ defmodule Netsplit.Drill.Text do
   Collapses an error to one line, without stack traces or the ids of pids, references and ports.
   """
   @spec one_line(String.t(), pos_integer) :: String.t()
-  def one_line(text, longest \\ @longest) do
+  def one_line(text, longest \\ @max_length) do
     text
     |> String.split("\n")
     |> Enum.reject(&(&1 =~ ~r/^\s{4,}(\(\w+ [^)]*\) |\S+\.(exs?|erl):\d+: )/))
@@ -65,7 +65,7 @@ defmodule Netsplit.Drill.Text do
   end
 
   @spec shorten(String.t(), pos_integer) :: String.t()
-  def shorten(text, longest \\ @longest) do
+  def shorten(text, longest \\ @max_length) do
     case String.split_at(text, longest) do
       {_, ""} -> text
       {start, _} -> start <> "…"
@@ -75,10 +75,10 @@ defmodule Netsplit.Drill.Text do
   @spec digest(iodata) :: String.t()
   def digest(data), do: data |> :erlang.md5() |> binary_part(0, 8) |> Base.encode16(case: :lower)
 
-  defp print(%struct{} = term, _opaque) when struct in @inspected, do: inspect(term)
+  defp print(%struct{} = term, _opaque) when struct in @scalar_structs, do: inspect(term)
 
   defp print(%MapSet{} = set, opaque),
-    do: ["MapSet.new([", sorted(MapSet.to_list(set), &print(&1, opaque)), "])"]
+    do: ["MapSet.new([", join_sorted(MapSet.to_list(set), &print(&1, opaque)), "])"]
 
   defp print(%struct{} = map, opaque),
     do: [?%, inspect(struct), ?{, pairs(Map.drop(map, [:__struct__, :__meta__]), opaque), ?}]
@@ -111,22 +111,26 @@ defmodule Netsplit.Drill.Text do
     pairs = Map.to_list(map)
 
     if Keyword.keyword?(pairs),
-      do: sorted(pairs, &keyword(&1, opaque)),
+      do: join_sorted(pairs, &keyword(&1, opaque)),
       else:
-        sorted(pairs, fn {key, value} -> [print(key, opaque), " => ", print(value, opaque)] end)
+        join_sorted(pairs, fn {key, value} ->
+          [print(key, opaque), " => ", print(value, opaque)]
+        end)
   end
 
   defp keyword({key, value}, opaque),
     do: [Macro.inspect_atom(:key, key), ?\s, print(value, opaque)]
 
-  defp sorted(items, print),
+  defp join_sorted(items, print),
     do: items |> Enum.map(&IO.iodata_to_binary(print.(&1))) |> Enum.sort() |> Enum.join(", ")
 
-  defp identity(pid) when is_pid(pid), do: "#PID<#{pid(pid)}>"
-  defp identity(term), do: String.replace(kind(term), "<>", "<#{:erlang.phash2(term)}>")
+  defp opaque_with_id(pid) when is_pid(pid), do: "#PID<#{pid(pid)}>"
 
-  defp kind(term) when is_pid(term), do: "#PID<>"
-  defp kind(term) when is_reference(term), do: "#Reference<>"
-  defp kind(term) when is_port(term), do: "#Port<>"
-  defp kind(term) when is_function(term), do: "#Function<>"
+  defp opaque_with_id(term),
+    do: String.replace(opaque_placeholder(term), "<>", "<#{:erlang.phash2(term)}>")
+
+  defp opaque_placeholder(term) when is_pid(term), do: "#PID<>"
+  defp opaque_placeholder(term) when is_reference(term), do: "#Reference<>"
+  defp opaque_placeholder(term) when is_port(term), do: "#Port<>"
+  defp opaque_placeholder(term) when is_function(term), do: "#Function<>"
 end

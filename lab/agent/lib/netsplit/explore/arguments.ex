@@ -8,11 +8,11 @@ defmodule Netsplit.Explore.Arguments do
   alias Netsplit.Drill.Places
   alias Netsplit.Explore.Modules
 
-  @most 12
+  @max_candidates 12
   @depth 3
-  @quantities ~w(n x y count size amount quantity qty cents price points score by delta index
+  @quantity_names ~w(n x y count size amount quantity qty cents price points score by delta index
                  number limit max min rows columns width height total level position seats)
-  @guards %{
+  @guard_types %{
     is_integer: :integer,
     is_number: :integer,
     is_float: :float,
@@ -55,7 +55,7 @@ defmodule Netsplit.Explore.Arguments do
             depth: @depth
           }
 
-          pattern |> pattern(Enum.at(types, index), context) |> Enum.uniq()
+          pattern |> values_for_pattern(Enum.at(types, index), context) |> Enum.uniq()
         end)
 
       for {arguments, cost} <- combinations(choices),
@@ -65,7 +65,7 @@ defmodule Netsplit.Explore.Arguments do
     |> List.keysort(1)
     |> Enum.map(&elem(&1, 0))
     |> Enum.uniq()
-    |> Enum.take(@most)
+    |> Enum.take(@max_candidates)
   end
 
   defp parameters({:spec, {function, [spec | _]}}, function), do: parameters(spec)
@@ -76,7 +76,7 @@ defmodule Netsplit.Explore.Arguments do
   defp key_position(names),
     do: Enum.find_index(names, &(not quantity?(&1) and &1 not in ~w(node opts options timeout)))
 
-  defp quantity?(name), do: List.last(String.split(name, "_")) in @quantities
+  defp quantity?(name), do: List.last(String.split(name, "_")) in @quantity_names
 
   defp variable({:var, _, name}),
     do: "#{name}" |> String.replace(~r/^_+|@.*/, "") |> Macro.underscore()
@@ -94,36 +94,45 @@ defmodule Netsplit.Explore.Arguments do
           {tail, cost} <- tails,
           do: {[choice | tail], cost + rank}
 
-    all |> List.keysort(1) |> Enum.take(@most)
+    all |> List.keysort(1) |> Enum.take(@max_candidates)
   end
 
-  defp joined(choices, open, close),
+  defp join_combinations(choices, open, close),
     do:
       for(
         {items, _} <- Enum.take(combinations(choices), 4),
         do: open <> Enum.join(items, ", ") <> close
       )
 
-  defp pattern({:match, _, {:var, _, _}, inner}, type, context), do: pattern(inner, type, context)
-  defp pattern({:match, _, inner, _}, type, context), do: pattern(inner, type, context)
+  defp values_for_pattern({:match, _, {:var, _, _}, inner}, type, context),
+    do: values_for_pattern(inner, type, context)
 
-  defp pattern({:var, _, var} = form, type, context) do
+  defp values_for_pattern({:match, _, inner, _}, type, context),
+    do: values_for_pattern(inner, type, context)
+
+  defp values_for_pattern({:var, _, var} = form, type, context) do
     context = %{context | name: variable(form)}
-    with [] <- guarded(context.guards, var, context), do: type(type, context)
+
+    with [] <- values_from_guards(context.guards, var, context),
+         do: values_for_type(type, context)
   end
 
-  defp pattern({:tuple, _, items}, _type, context),
-    do: joined(Enum.map(items, &pattern(&1, nil, context)), "{", "}")
+  defp values_for_pattern({:tuple, _, items}, _type, context),
+    do: join_combinations(Enum.map(items, &values_for_pattern(&1, nil, context)), "{", "}")
 
-  defp pattern({:cons, _, head, _}, _type, context),
-    do: joined([pattern(head, nil, context)], "[", "]")
+  defp values_for_pattern({:cons, _, head, _}, _type, context),
+    do: join_combinations([values_for_pattern(head, nil, context)], "[", "]")
 
-  defp pattern({:map, _, fields}, _type, context) do
-    map(for({_, _, key, value} <- fields, do: {key, value}), &pattern(&1, nil, &2), context)
+  defp values_for_pattern({:map, _, fields}, _type, context) do
+    map_values(
+      for({_, _, key, value} <- fields, do: {key, value}),
+      &values_for_pattern(&1, nil, &2),
+      context
+    )
   end
 
-  defp pattern(literal, _type, context),
-    do: with([] <- literal(literal), do: plain(:binary, context))
+  defp values_for_pattern(literal, _type, context),
+    do: with([] <- literal(literal), do: sample_values(:binary, context))
 
   defp literal(form) do
     [inspect(:erl_parse.normalise(form), limit: :infinity, printable_limit: :infinity)]
@@ -131,77 +140,84 @@ defmodule Netsplit.Explore.Arguments do
     _ -> []
   end
 
-  defp guarded({:call, _, {:remote, _, _, test}, arguments}, var, context),
-    do: guarded({:call, 0, test, arguments}, var, context)
+  defp values_from_guards({:call, _, {:remote, _, _, test}, arguments}, var, context),
+    do: values_from_guards({:call, 0, test, arguments}, var, context)
 
-  defp guarded({:call, _, {:atom, _, test}, [{:var, _, var} | _]}, var, context)
-       when is_map_key(@guards, test),
-       do: plain(@guards[test], context)
+  defp values_from_guards({:call, _, {:atom, _, test}, [{:var, _, var} | _]}, var, context)
+       when is_map_key(@guard_types, test),
+       do: sample_values(@guard_types[test], context)
 
-  defp guarded({:op, _, operator, {:var, _, var}, value}, var, _context)
+  defp values_from_guards({:op, _, operator, {:var, _, var}, value}, var, _context)
        when operator in [:"=:=", :==, :>=],
        do: literal(value)
 
-  defp guarded({:op, _, operator, {:var, _, var}, _}, var, context)
+  defp values_from_guards({:op, _, operator, {:var, _, var}, _}, var, context)
        when operator in [:>, :<, :"=<"],
-       do: plain(:integer, context)
+       do: sample_values(:integer, context)
 
-  defp guarded({:op, _, _, left, right}, var, context), do: guarded([left, right], var, context)
+  defp values_from_guards({:op, _, _, left, right}, var, context),
+    do: values_from_guards([left, right], var, context)
 
-  defp guarded(guards, var, context) when is_list(guards),
-    do: Enum.flat_map(guards, &guarded(&1, var, context))
+  defp values_from_guards(guards, var, context) when is_list(guards),
+    do: Enum.flat_map(guards, &values_from_guards(&1, var, context))
 
-  defp guarded(_guard, _var, _context), do: []
+  defp values_from_guards(_guard, _var, _context), do: []
 
-  defp type(_type, %{depth: 0} = context), do: plain(:binary, context)
-  defp type({:ann_type, _, [_, type]}, context), do: type(type, context)
-  defp type({kind, _, _} = literal, _context) when kind in [:atom, :integer], do: literal(literal)
-  defp type({:type, _, :range, [first, _]}, _context), do: literal(first)
+  defp values_for_type(_type, %{depth: 0} = context), do: sample_values(:binary, context)
+  defp values_for_type({:ann_type, _, [_, type]}, context), do: values_for_type(type, context)
 
-  defp type({:type, _, :union, types}, context),
-    do: types |> Enum.flat_map(&type(&1, context)) |> Enum.sort_by(&(&1 == "nil"))
+  defp values_for_type({kind, _, _} = literal, _context) when kind in [:atom, :integer],
+    do: literal(literal)
 
-  defp type({:type, _, :tuple, [_ | _] = types}, context),
-    do: joined(Enum.map(types, &type(&1, context)), "{", "}")
+  defp values_for_type({:type, _, :range, [first, _]}, _context), do: literal(first)
 
-  defp type({:type, _, kind, [item]}, %{name: name} = context)
+  defp values_for_type({:type, _, :union, types}, context),
+    do: types |> Enum.flat_map(&values_for_type(&1, context)) |> Enum.sort_by(&(&1 == "nil"))
+
+  defp values_for_type({:type, _, :tuple, [_ | _] = types}, context),
+    do: join_combinations(Enum.map(types, &values_for_type(&1, context)), "{", "}")
+
+  defp values_for_type({:type, _, kind, [item]}, %{name: name} = context)
        when kind in [:list, :nonempty_list] and name != "opts",
-       do: joined([type(item, context)], "[", "]") ++ ["[]"]
+       do: join_combinations([values_for_type(item, context)], "[", "]") ++ ["[]"]
 
-  defp type({:type, _, :map, [_ | _] = fields}, context),
+  defp values_for_type({:type, _, :map, [_ | _] = fields}, context),
     do:
-      map(
+      map_values(
         for({_, _, _, [{:atom, _, _} = key, value]} <- fields, do: {key, value}),
-        &type/2,
+        &values_for_type/2,
         context
       )
 
-  defp type({:type, _, kind, _}, context) when kind in [:pos_integer, :non_neg_integer, :number],
-    do: plain(:integer, context)
+  defp values_for_type({:type, _, kind, _}, context)
+       when kind in [:pos_integer, :non_neg_integer, :number],
+       do: sample_values(:integer, context)
 
-  defp type({:type, _, kind, _}, context), do: plain(kind, context)
+  defp values_for_type({:type, _, kind, _}, context), do: sample_values(kind, context)
 
-  defp type({:user_type, _, name, _}, context),
-    do: type(definition(context.module, name), %{context | depth: context.depth - 1})
+  defp values_for_type({:user_type, _, name, _}, context),
+    do: values_for_type(definition(context.module, name), %{context | depth: context.depth - 1})
 
-  defp type({:remote_type, _, [{_, _, module}, {_, _, name}, _]}, context) do
+  defp values_for_type({:remote_type, _, [{_, _, module}, {_, _, name}, _]}, context) do
     if Places.own?(module),
-      do: type({:user_type, 0, name, []}, %{context | module: module}),
-      else: plain(if(name == :keyword, do: Keyword, else: module), context)
+      do: values_for_type({:user_type, 0, name, []}, %{context | module: module}),
+      else: sample_values(if(name == :keyword, do: Keyword, else: module), context)
   end
 
-  defp type(_unknown, context), do: plain(:any, context)
+  defp values_for_type(_unknown, context), do: sample_values(:any, context)
 
   defp definition(module, name),
     do: List.first(for {_, {^name, type, _}} <- Modules.get(module).attributes, do: type)
 
-  defp map(fields, value, context) do
+  defp map_values(fields, value, context) do
     case for {{:atom, _, :__struct__}, {:atom, _, module}} <- fields, do: module do
       [module] ->
-        if Places.own?(module), do: filled(module, context), else: plain(module, context)
+        if Places.own?(module),
+          do: struct_values(module, context),
+          else: sample_values(module, context)
 
       [] when fields == [] ->
-        plain(:map, context)
+        sample_values(:map, context)
 
       [] ->
         pairs =
@@ -210,12 +226,12 @@ defmodule Netsplit.Explore.Arguments do
             Enum.map(value.(field, %{context | name: name, keys: []}), &"#{text} => #{&1}")
           end
 
-        joined(pairs, "%{", "}")
+        join_combinations(pairs, "%{", "}")
     end
   end
 
   # Emit `struct/2` instead of a literal, so that it compiles in a version with different fields.
-  defp filled(module, context) do
+  defp struct_values(module, context) do
     types =
       with {:type, _, :map, [_ | _] = fields} <- definition(module, :t),
            do: fields,
@@ -227,7 +243,10 @@ defmodule Netsplit.Explore.Arguments do
     fields =
       for {name, nil} <- Enum.sort(Map.to_list(module.__struct__())),
           value <-
-            Enum.take(type(types[name] || column(module, name), %{inner | name: "#{name}"}), 1),
+            Enum.take(
+              values_for_type(types[name] || column_type(module, name), %{inner | name: "#{name}"}),
+              1
+            ),
           do: {name, ", #{Macro.inspect_atom(:key, name)} #{value}"}
 
     for(true <- [context.key? and "started" in context.keys], do: "started") ++
@@ -235,7 +254,7 @@ defmodule Netsplit.Explore.Arguments do
           do: "struct(#{inspect(module)}#{Keyword.values(some)})"
   end
 
-  defp column(module, name) do
+  defp column_type(module, name) do
     kinds = %{
       id: :integer,
       string: :binary,
@@ -251,34 +270,40 @@ defmodule Netsplit.Explore.Arguments do
   end
 
   # For the key parameter, first try results of start calls and earlier keys of the same type.
-  defp plain(kind, %{key?: true, keys: [_ | _] = keys} = context) do
-    fresh = plain(kind, %{context | keys: []})
+  defp sample_values(kind, %{key?: true, keys: [_ | _] = keys} = context) do
+    fresh = sample_values(kind, %{context | keys: []})
     Enum.filter(keys, &(&1 =~ "started" or &1 in fresh)) ++ fresh
   end
 
-  defp plain(kind, context) when kind in [:binary, String], do: [text(context)]
-  defp plain(:atom, context), do: [":" <> text(context)]
-  defp plain(:integer, %{name: name}) when name in ~w(timeout ttl ms), do: ["600_000"]
+  defp sample_values(kind, context) when kind in [:binary, String], do: [sample_string(context)]
+  defp sample_values(:atom, context), do: [":" <> sample_string(context)]
+  defp sample_values(:integer, %{name: name}) when name in ~w(timeout ttl ms), do: ["600_000"]
 
-  defp plain(:integer, %{key?: key?, name: name}),
+  defp sample_values(:integer, %{key?: key?, name: name}),
     do: [if(key? and not quantity?(name), do: "key", else: "i")]
 
-  defp plain(:float, _context), do: ["i / 1"]
-  defp plain(:boolean, _context), do: ["true", "false"]
-  defp plain(:node, _context), do: ["Enum.min(Node.list(), fn -> node() end)"]
-  defp plain(:list, %{name: name}) when name in ~w(opts options), do: ["[]"]
-  defp plain(:list, context), do: ["[#{text(context)}]", "[]"]
-  defp plain(Keyword, _context), do: ["[]"]
-  defp plain(:map, context), do: ["%{id: #{text(context)}, name: #{text(context)}}", "%{}"]
-  defp plain(:pid, _context), do: ["self()"]
-  defp plain(:fun, _context), do: ["&Function.identity/1", "&Node.self/0"]
-  defp plain(Ecto.UUID, _context), do: [~S("00000000-0000-4000-8000-#{100_000_000_000 + key}")]
-  defp plain(Decimal, _context), do: ["Decimal.new(i)"]
-  defp plain(Date, _context), do: ["~D[2100-01-01]"]
-  defp plain(DateTime, _context), do: ["~U[2100-01-01 00:00:00Z]"]
-  defp plain(NaiveDateTime, _context), do: ["~N[2100-01-01 00:00:00]"]
+  defp sample_values(:float, _context), do: ["i / 1"]
+  defp sample_values(:boolean, _context), do: ["true", "false"]
+  defp sample_values(:node, _context), do: ["Enum.min(Node.list(), fn -> node() end)"]
+  defp sample_values(:list, %{name: name}) when name in ~w(opts options), do: ["[]"]
+  defp sample_values(:list, context), do: ["[#{sample_string(context)}]", "[]"]
+  defp sample_values(Keyword, _context), do: ["[]"]
 
-  defp plain(_unknown, %{name: name} = context) do
+  defp sample_values(:map, context),
+    do: ["%{id: #{sample_string(context)}, name: #{sample_string(context)}}", "%{}"]
+
+  defp sample_values(:pid, _context), do: ["self()"]
+  defp sample_values(:fun, _context), do: ["&Function.identity/1", "&Node.self/0"]
+
+  defp sample_values(Ecto.UUID, _context),
+    do: [~S("00000000-0000-4000-8000-#{100_000_000_000 + key}")]
+
+  defp sample_values(Decimal, _context), do: ["Decimal.new(i)"]
+  defp sample_values(Date, _context), do: ["~D[2100-01-01]"]
+  defp sample_values(DateTime, _context), do: ["~U[2100-01-01 00:00:00Z]"]
+  defp sample_values(NaiveDateTime, _context), do: ["~N[2100-01-01 00:00:00]"]
+
+  defp sample_values(_unknown, %{name: name} = context) do
     kinds =
       cond do
         name in ~w(opts options) -> [:list]
@@ -291,7 +316,7 @@ defmodule Netsplit.Explore.Arguments do
       end
 
     server = if name in ~w(server pid), do: [inspect(context.module)], else: []
-    server ++ named_struct(context) ++ Enum.flat_map(kinds, &plain(&1, context))
+    server ++ named_struct(context) ++ Enum.flat_map(kinds, &sample_values(&1, context))
   end
 
   defp named_struct(%{name: name, depth: depth} = context) do
@@ -301,11 +326,11 @@ defmodule Netsplit.Explore.Arguments do
         # Skip servers: their struct is their state, and a parameter named after one is usually
         # its key.
         {:__struct__, 0} in exports and {:init, 1} not in exports,
-        value <- filled(module, context),
+        value <- struct_values(module, context),
         do: value
   end
 
-  defp text(%{name: "email"}), do: ~S("user#{key}x#{i}@example.com")
-  defp text(%{key?: true}), do: ~S("K#{key}")
-  defp text(_context), do: ~S("V#{key}x#{i}")
+  defp sample_string(%{name: "email"}), do: ~S("user#{key}x#{i}@example.com")
+  defp sample_string(%{key?: true}), do: ~S("K#{key}")
+  defp sample_string(_context), do: ~S("V#{key}x#{i}")
 end

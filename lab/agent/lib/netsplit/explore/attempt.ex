@@ -6,7 +6,7 @@ defmodule Netsplit.Explore.Attempt do
 
   alias Netsplit.Explore.{LateEffects, Removal, Results, Trial, World}
 
-  @harms %{
+  @harm_reasons %{
     shared: "it removes what all keys share, which would hide a loss",
     restart: "it restarts a process, which would look like a fault"
   }
@@ -18,10 +18,10 @@ defmodule Netsplit.Explore.Attempt do
 
     trials =
       Enum.reduce_while(turns, [], fn {key, i}, earlier ->
-        trial = World.make(call, world, key, i, node())
+        trial = World.run_call(call, world, key, i, node())
         trials = earlier ++ [trial]
         removed? = match?([%{ended: one}, %{ended: other}] when one > 0 and other > 0, trials)
-        over? = failed?(trial) or removed? or trial.spawned > World.most_processes()
+        over? = failed?(trial) or removed? or trial.spawned > World.max_processes()
         {if(over?, do: :halt, else: :cont), trials}
       end)
 
@@ -31,12 +31,12 @@ defmodule Netsplit.Explore.Attempt do
     fenced? = match?({:fenced, _}, List.last(trials).outcome)
 
     case not (crashed? or fenced?) && Removal.of(trials, traits) do
-      none when none in [nil, false] -> judge(call, trials, crashed?, world)
-      kind -> judge_removal(call, hd(trials), kind, world)
+      none when none in [nil, false] -> classify(call, trials, crashed?, world)
+      kind -> classify_removal(call, hd(trials), kind, world)
     end
   end
 
-  defp judge_removal(call, first, kind, world) do
+  defp classify_removal(call, first, kind, world) do
     {role, outcome} =
       cond do
         # In a deploy, treat it as a change: only a key that is read afterwards shows whether the
@@ -44,7 +44,7 @@ defmodule Netsplit.Explore.Attempt do
         world.deploy? and first.ended == 0 -> {:change, first.outcome}
         kind == :keyed -> {:remove, first.outcome}
         :added in call.candidate.does -> {:change, first.outcome}
-        true -> {:remove, {:harmful, @harms[kind]}}
+        true -> {:remove, {:harmful, @harm_reasons[kind]}}
       end
 
     seen? = first.ended > 0 or first.changed != []
@@ -56,10 +56,13 @@ defmodule Netsplit.Explore.Attempt do
         else: world
 
     {call,
-     if(first.ended > 0 and kind != :keyed, do: World.renew(world), else: World.refill(world))}
+     if(first.ended > 0 and kind != :keyed,
+       do: World.restart_and_reapply(world),
+       else: World.reapply_plan(world)
+     )}
   end
 
-  defp judge(call, [first | _] = trials, crashed?, world) do
+  defp classify(call, [first | _] = trials, crashed?, world) do
     # A start may raise when it is repeated.
     once? =
       first.outcome == :ok and not failed?(Enum.at(trials, 1, first)) and
@@ -79,7 +82,7 @@ defmodule Netsplit.Explore.Attempt do
     changes = if shown.outcome == :ok, do: changes(call, trials), else: []
     changes? = changes != []
     role = if once?, do: :start, else: role(call, trials, changes?)
-    offers? = role == :start or (role == :change and Results.fresh?(call.values))
+    offers? = role == :start or (role == :change and Results.distinct_ids?(call.values))
 
     call =
       Map.merge(call, %{
@@ -90,16 +93,16 @@ defmodule Netsplit.Explore.Attempt do
       })
 
     cond do
-      match?({:fenced, _}, shown.outcome) -> blame(call, world)
-      crashed? or (failed?(shown) and spawned > 0) -> {call, World.renew(world)}
+      match?({:fenced, _}, shown.outcome) -> retry_without_late_effects(call, world)
+      crashed? or (failed?(shown) and spawned > 0) -> {call, World.restart_and_reapply(world)}
       true -> {call, world}
     end
   end
 
   # The blocked access may be a delayed effect of an earlier call. If so, drop that call and
   # retry.
-  defp blame(call, world) do
-    cleared = world |> LateEffects.clear() |> World.renew()
+  defp retry_without_late_effects(call, world) do
+    cleared = world |> LateEffects.clear() |> World.restart_and_reapply()
     if cleared.plan == world.plan, do: {call, cleared}, else: run(call, cleared)
   end
 
@@ -118,7 +121,7 @@ defmodule Netsplit.Explore.Attempt do
 
     # Idle about as long as the trials took, to subtract the changes that periodic timers make.
     idle_ms = trials |> Enum.map(& &1.ms) |> Enum.sum() |> max(80) |> min(2_000)
-    if changed == [], do: [], else: changed -- Trial.idle(idle_ms)
+    if changed == [], do: [], else: changed -- Trial.idle_changes(idle_ms)
   end
 
   defp role(

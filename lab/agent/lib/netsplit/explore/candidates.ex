@@ -21,13 +21,13 @@ defmodule Netsplit.Explore.Candidates do
           does: [atom]
         }
 
-  @most 48
+  @max_candidates 48
   @callbacks ~w(init start_link child_spec terminate code_change config_change module_info)a
-  @undoing ~w(crash stop kill delete remove reset clear drop destroy shutdown leave halt flush purge
+  @removal_words ~w(crash stop kill delete remove reset clear drop destroy shutdown leave halt flush purge
               close terminate restart unregister expire evict invalidate empty finish end)
 
   # Calls that can reveal who the leader is without querying a server or table.
-  @identity [
+  @leader_lookup_calls [
     {:erlang, :node},
     {:erlang, :whereis},
     {Node, :self},
@@ -40,22 +40,26 @@ defmodule Netsplit.Explore.Candidates do
     {Registry, :lookup},
     {Horde.Registry, :lookup}
   ]
-  @environment for module <- [Application, :application],
-                   name <- [:get_env, :fetch_env, :fetch_env!],
-                   do: {module, name}
-  @claiming for name <- [:register_name, :re_register_name, :set_lock, :trans],
-                do: {:global, name}
-  @electing [{:erlang, :nodes}, {Node, :list}, {:net_kernel, :monitor_nodes} | @claiming]
-  @setting [
+  @config_reads for module <- [Application, :application],
+                    name <- [:get_env, :fetch_env, :fetch_env!],
+                    do: {module, name}
+  @global_claim_calls for name <- [:register_name, :re_register_name, :set_lock, :trans],
+                          do: {:global, name}
+  @election_calls [
+    {:erlang, :nodes},
+    {Node, :list},
+    {:net_kernel, :monitor_nodes} | @global_claim_calls
+  ]
+  @setter_calls [
     {:persistent_term, :put},
     {:persistent_term, :erase},
     {:atomics, :put},
-    {Application, :put_env} | @claiming
+    {Application, :put_env} | @global_claim_calls
   ]
 
   @servers ~w(GenServer Agent GenStateMachine :gen_server :gen_statem :rpc :erpc :ra :khepri DeltaCrdt)
   @stores ~w(:ets :mnesia Memento Cachex ConCache Nebulex)
-  @writing ~w(put insert update write dirty_write dirty_update incr mutate cast abcast multicast process_command)
+  @write_prefixes ~w(put insert update write dirty_write dirty_update incr mutate cast abcast multicast process_command)
 
   @doc """
   Returns the candidates and a summary for the user. The summary's `unknown` lists the
@@ -73,27 +77,30 @@ defmodule Netsplit.Explore.Candidates do
     judged =
       for mfa <- public,
           added? <- [Enum.any?(added, &matches?(mfa, &1))],
-          interface?(mfa) or (added? and inspect(elem(mfa, 0)) not in added),
-          not defaulted?(mfa) or
+          public_api?(mfa) or (added? and inspect(elem(mfa, 0)) not in added),
+          not has_lower_arity?(mfa) or
             Exception.format_mfa(elem(mfa, 0), elem(mfa, 1), elem(mfa, 2)) in added,
           candidate = describe(mfa, added?),
           added? or Enum.any?(candidate.does, &(&1 in wanted)),
-          do: {candidate, objection(candidate, options)}
+          do: {candidate, exclusion_reason(candidate, options)}
 
     allowed = for {candidate, nil} <- judged, do: candidate
 
     {chosen, over} =
       allowed
       |> Enum.sort_by(&priority(&1, allowed, options))
-      |> Enum.split(@most)
+      |> Enum.split(@max_candidates)
 
     capped =
-      Enum.map(over, &{&1, "only #{@most} functions are explored; another --seed chooses others"})
+      Enum.map(
+        over,
+        &{&1, "only #{@max_candidates} functions are explored; another --seed chooses others"}
+      )
 
     left_out =
       for {%{name: name}, reason} <- judged ++ capped, reason, do: %{name: name, reason: reason}
 
-    {Enum.sort_by(chosen, &turn(&1, chosen)),
+    {Enum.sort_by(chosen, &trial_order(&1, chosen)),
      %{
        functions: Enum.sort(Enum.map(chosen, & &1.name)),
        leftOut: Enum.sort_by(left_out, & &1.name),
@@ -103,8 +110,8 @@ defmodule Netsplit.Explore.Candidates do
   end
 
   @doc "Whether the first function is called by the second, directly or indirectly."
-  @spec inside?(t, t) :: boolean
-  def inside?(%{mfa: {module, name, _}}, %{mfa: {m, f, _}, reaches: reaches}),
+  @spec called_by?(t, t) :: boolean
+  def called_by?(%{mfa: {module, name, _}}, %{mfa: {m, f, _}, reaches: reaches}),
     do: {module, name} != {m, f} and MapSet.member?(reaches, {:call, module, name})
 
   @doc "Whether two functions call or name the same module of the user."
@@ -135,13 +142,13 @@ defmodule Netsplit.Explore.Candidates do
 
   # Whether default arguments give the function a lower arity. Only the lowest is called, since
   # the defaults are valid values.
-  defp defaulted?({module, name, arity}) do
+  defp has_lower_arity?({module, name, arity}) do
     %{defaults: defaults, exports: exports} = Modules.get(module)
     full = fn n -> elem(defaults[{name, n}] || {n, []}, 0) end
     Enum.any?(for {^name, n} when n < arity <- exports, do: full.(n) == full.(arity))
   end
 
-  defp interface?({module, name, arity}) do
+  defp public_api?({module, name, arity}) do
     %{framework?: framework?, behaviours: behaviours, exports: exports} = Modules.get(module)
 
     not (framework? or name in @callbacks or {:__impl__, 1} in exports or
@@ -164,20 +171,20 @@ defmodule Netsplit.Explore.Candidates do
   end
 
   defp describe({module, name, arity} = mfa, added?) do
-    reaches = Graph.direct({:call, module, name})
+    reaches = Graph.callees({:call, module, name})
 
     does =
       for {:call, m, f} <- reaches,
           not Places.own?(m),
-          kind <- does(inspect(m), "#{f}"),
+          kind <- call_effects(inspect(m), "#{f}"),
           uniq: true,
           do: kind
 
     traits = [
       added: added?,
       creates: hd(words(name)) in ~w(start create new open spawn ensure launch register),
-      undoes: Enum.any?(words(name), &(&1 in @undoing)),
-      asks: does == [] and tells_leader?(mfa, reaches),
+      undoes: Enum.any?(words(name), &(&1 in @removal_words)),
+      asks: does == [] and reveals_leader?(mfa, reaches),
       internal: does != [] and internal?({:call, module, name})
     ]
 
@@ -192,21 +199,21 @@ defmodule Netsplit.Explore.Candidates do
 
   # Whether the function may reveal the leader: a predicate about this node, or any getter in a
   # module that runs an election.
-  defp tells_leader?({module, name, 0}, reaches) do
+  defp reveals_leader?({module, name, 0}, reaches) do
     any? = fn calls, wanted -> Enum.any?(wanted, fn {m, f} -> {:call, m, f} in calls end) end
-    elects? = any?.(Enum.concat(Map.values(Modules.get(module).functions)), @electing)
+    elects? = any?.(Enum.concat(Map.values(Modules.get(module).functions)), @election_calls)
 
-    not any?.(reaches, @setting) and
+    not any?.(reaches, @setter_calls) and
       if elects?,
-        do: any?.(reaches, @identity ++ @environment),
-        else: "#{name}" =~ ~r/^is_|\?$/ and any?.(reaches, @identity)
+        do: any?.(reaches, @leader_lookup_calls ++ @config_reads),
+        else: "#{name}" =~ ~r/^is_|\?$/ and any?.(reaches, @leader_lookup_calls)
   end
 
-  defp tells_leader?(_mfa, _reaches), do: false
+  defp reveals_leader?(_mfa, _reaches), do: false
 
-  defp does(module, name) do
+  defp call_effects(module, name) do
     library = hd(String.split(module, "."))
-    writes = if String.starts_with?(name, @writing), do: [:writes], else: []
+    writes = if String.starts_with?(name, @write_prefixes), do: [:writes], else: []
 
     cond do
       module == "Ecto.Migrator" ->
@@ -242,7 +249,7 @@ defmodule Netsplit.Explore.Candidates do
   # a function expects values that those servers built.
   defp internal?({_, module, _} = function) do
     {servers, web} =
-      Modules.once(:callers, fn ->
+      Modules.memoize(:callers, fn ->
         entries =
           for m <- Modules.own(),
               {f, _} <- Modules.get(m).exports,
@@ -252,15 +259,15 @@ defmodule Netsplit.Explore.Candidates do
 
         {web, servers} = Enum.split_with(entries, &Modules.get(elem(&1, 1)).framework?)
 
-        {Enum.map(servers, &{elem(&1, 1), Graph.direct(&1)}),
-         MapSet.new(Enum.flat_map(web, &Graph.direct/1))}
+        {Enum.map(servers, &{elem(&1, 1), Graph.callees(&1)}),
+         MapSet.new(Enum.flat_map(web, &Graph.callees/1))}
       end)
 
     function not in web and
       Enum.any?(servers, fn {server, reaches} -> server != module and function in reaches end)
   end
 
-  defp objection(%{mfa: {module, name, _} = mfa, does: does}, options) do
+  defp exclusion_reason(%{mfa: {module, name, _} = mfa, does: does}, options) do
     cond do
       Enum.any?(options.removed, &matches?(mfa, &1)) -> "--explore-without names it"
       :added in does -> nil
@@ -287,16 +294,16 @@ defmodule Netsplit.Explore.Candidates do
         end)
 
     {:added not in does, not touched?, :undoes in does,
-     callers(candidate, all) > 0 and :asks not in does, :starts not in does,
+     caller_count(candidate, all) > 0 and :asks not in does, :starts not in does,
      :erlang.phash2({seed, name})}
   end
 
   # Sort key: functions that start processes first, callers before their callees, removals last.
-  defp turn(%{does: does} = candidate, all) do
-    callers = callers(candidate, all)
+  defp trial_order(%{does: does} = candidate, all) do
+    callers = caller_count(candidate, all)
     {:undoes in does, :starts not in does, callers > 0, :creates not in does, callers}
   end
 
-  defp callers(candidate, all),
-    do: Enum.count(all, &(:undoes not in &1.does and inside?(candidate, &1)))
+  defp caller_count(candidate, all),
+    do: Enum.count(all, &(:undoes not in &1.does and called_by?(candidate, &1)))
 end

@@ -7,9 +7,9 @@ defmodule Netsplit.Explore.Fenced do
   alias Netsplit.Fence
 
   # Long enough for a one-second timer to fire.
-  @linger 1_100
+  @late_effect_wait_ms 1_100
   # How long the fence stays open after a permitted call, for its asynchronous effects.
-  @gap 300
+  @keep_open_ms 300
 
   @doc """
   Runs a trial, and fails it if the fence blocks something. The fence is open for functions named
@@ -18,13 +18,15 @@ defmodule Netsplit.Explore.Fenced do
   @spec trial(Candidates.t(), (() -> Trial.t())) :: Trial.t()
   def trial(%{does: does, name: name}, run) do
     # Before opening the fence, wait for the delayed effects of earlier calls.
-    earlier = if :added in does and names(:recent) -- names(:quiet) != [], do: linger()
+    earlier =
+      if :added in does and names(:recent) -- names(:quiet) != [], do: await_late_effects()
+
     passes? = :added in does and earlier == nil
     unless :added in does, do: add(:recent, [name])
-    enter(if passes?, do: :passing, else: :fenced)
+    set_mode(if passes?, do: :passing, else: :fenced)
     trial = run.()
 
-    if why = List.first(List.wrap(earlier) ++ List.wrap(met())),
+    if why = List.first(List.wrap(earlier) ++ List.wrap(take_blocked_reason())),
       do: %{trial | outcome: {:fenced, why}},
       else: trial
   end
@@ -32,20 +34,20 @@ defmodule Netsplit.Explore.Fenced do
   @doc """
   Waits for delayed effects of earlier calls. Describes the access that was blocked, if any.
   """
-  @spec linger() :: String.t() | nil
-  def linger do
-    Process.sleep(@linger)
-    why = met()
+  @spec await_late_effects() :: String.t() | nil
+  def await_late_effects do
+    Process.sleep(@late_effect_wait_ms)
+    why = take_blocked_reason()
     if why == nil, do: add(:quiet, names(:recent))
     why
   end
 
   @doc "Records the outside access of the idle application, so that no call is blamed for it."
-  @spec idle() :: nil
-  def idle do
-    enter(:idle)
-    linger()
-    enter(:fenced)
+  @spec learn_idle_access() :: nil
+  def learn_idle_access do
+    set_mode(:idle)
+    await_late_effects()
+    set_mode(:fenced)
     nil
   end
 
@@ -54,15 +56,17 @@ defmodule Netsplit.Explore.Fenced do
   """
   @spec restart((() -> term)) :: term
   def restart(run) do
-    enter(:fenced)
+    set_mode(:fenced)
     run.()
     Process.delete({__MODULE__, :recent})
-    met()
+    take_blocked_reason()
   end
 
-  defp enter(mode) do
-    if Process.put(__MODULE__, mode) == :passing and mode != :passing, do: Process.sleep(@gap)
-    everywhere(:rehearse, [mode])
+  defp set_mode(mode) do
+    if Process.put(__MODULE__, mode) == :passing and mode != :passing,
+      do: Process.sleep(@keep_open_ms)
+
+    call_all_fences(:rehearse, [mode])
   end
 
   # Returns function names: `:recent` were called since the last restart, and `:quiet` had no
@@ -70,13 +74,13 @@ defmodule Netsplit.Explore.Fenced do
   defp names(kind), do: Process.get({__MODULE__, kind}, [])
   defp add(kind, more), do: Process.put({__MODULE__, kind}, Enum.uniq(names(kind) ++ more))
 
-  defp met do
+  defp take_blocked_reason do
     List.first(
-      for {:ok, target} when target != nil <- everywhere(:take_met, []),
+      for {:ok, target} when target != nil <- call_all_fences(:take_met, []),
           do: "it meets the fence: it tries to #{target}"
     )
   end
 
-  defp everywhere(function, arguments),
+  defp call_all_fences(function, arguments),
     do: :erpc.multicall([node() | Node.list()], Fence, function, arguments, 5_000)
 end

@@ -11,17 +11,17 @@ defmodule Netsplit.Explore.Graph do
   @type function_name :: {:call, module, atom}
 
   # These dependencies are not followed: they reach only the lab's nodes and scratch database.
-  @contained ~w(ecto ecto_sql db_connection postgrex oban phoenix phoenix_pubsub phoenix_live_view
+  @contained_dependencies ~w(ecto ecto_sql db_connection postgrex oban phoenix phoenix_pubsub phoenix_live_view
                 plug horde delta_crdt syn swarm libcluster ra khepri telemetry tzdata gettext)
 
   # Callbacks that a library invokes on a module passed to it. `init/1` is omitted, because the
   # fence blocks any connection it opens.
-  @entries ~w(perform process run apply state_enter)a
+  @entry_callbacks ~w(perform process run apply state_enter)a
   @servers [GenServer, GenStateMachine, GenStage, :gen_server, :gen_statem, :gen_event]
 
   @doc "Returns the transitive callees of a function, without looking inside dependencies."
-  @spec direct(function_name) :: MapSet.t()
-  def direct(function), do: closure([function], &calls/1, MapSet.new())
+  @spec callees(function_name) :: MapSet.t()
+  def callees(function), do: closure([function], &calls/1, MapSet.new())
 
   @spec calls(function_name) :: [function_name]
   def calls({:call, module, name}) do
@@ -32,10 +32,10 @@ defmodule Netsplit.Explore.Graph do
   end
 
   @doc "Returns all reachable calls and modules. Does not expand nodes for which `stop?` is true."
-  @spec all(function_name, (term -> as_boolean(term))) :: MapSet.t()
-  def all(function, stop?) do
+  @spec reachable(function_name, (term -> as_boolean(term))) :: MapSet.t()
+  def reachable(function, stop?) do
     next = fn node ->
-      if stop?.(node), do: [], else: Modules.once({:next, node}, fn -> next(node) end)
+      if stop?.(node), do: [], else: Modules.memoize({:next, node}, fn -> successors(node) end)
     end
 
     closure([function], next, MapSet.new())
@@ -49,14 +49,14 @@ defmodule Netsplit.Explore.Graph do
       else: closure(next.(node) ++ rest, next, MapSet.put(seen, node))
   end
 
-  defp next({:call, module, name}),
+  defp successors({:call, module, name}),
     do:
-      if(readable?(module),
+      if(followable?(module),
         do: follow(Modules.get(module).functions[name] || [], module),
         else: []
       )
 
-  defp next({:handler, module, name, tag}),
+  defp successors({:handler, module, name, tag}),
     do:
       for(
         {^name, ^tag, uses} <- Modules.get(module).handlers,
@@ -64,13 +64,13 @@ defmodule Netsplit.Explore.Graph do
         do: node
       )
 
-  defp next({:module, module}) do
-    if readable?(module) and not Modules.get(module).framework? do
+  defp successors({:module, module}) do
+    if followable?(module) and not Modules.get(module).framework? do
       %{exports: exports, handlers: clauses} = Modules.get(module)
 
       entries =
         for {name, arity} <- exports,
-            name in @entries or String.starts_with?("#{name}", "handle_") or
+            name in @entry_callbacks or String.starts_with?("#{name}", "handle_") or
               (arity == 3 and {:callback_mode, 0} in exports),
             # The user's handlers are followed per message tag, a dependency's as whole functions.
             not (Places.own?(module) and List.keymember?(clauses, name, 0)),
@@ -82,10 +82,10 @@ defmodule Netsplit.Explore.Graph do
     end
   end
 
-  defp next(_leaf), do: []
+  defp successors(_leaf), do: []
 
   defp follow(uses, module) do
-    uses = uses ++ configured(uses, module)
+    uses = uses ++ config_references(uses, module)
     atoms = for {:atom, atom} <- uses, do: atom
     receivers = if Enum.any?(uses, &sends?/1), do: receivers(module), else: []
     Enum.flat_map(uses, &follow(&1, module, atoms)) ++ receivers
@@ -112,7 +112,7 @@ defmodule Netsplit.Explore.Graph do
       do: [{:module, module}],
       else:
         for(
-          {server, 1} <- Modules.exporting(Modules.application(module))[:init] || [],
+          {server, 1} <- Modules.modules_by_export(Modules.application(module))[:init] || [],
           do: {:module, server}
         )
   end
@@ -125,10 +125,10 @@ defmodule Netsplit.Explore.Graph do
 
   defp sends?(_use), do: false
 
-  defp readable?(module), do: Modules.application(module) not in [nil | @contained]
+  defp followable?(module), do: Modules.application(module) not in [nil | @contained_dependencies]
 
   defp exports?(module, name) do
-    if readable?(module),
+    if followable?(module),
       do: List.keymember?(Modules.get(module).exports, name, 0),
       else: module in [System, Port, :httpc, :gen_tcp, :gen_udp]
   end
@@ -142,7 +142,7 @@ defmodule Netsplit.Explore.Graph do
       )
 
   defp own_handlers(tag) do
-    Modules.once(:handlers, fn ->
+    Modules.memoize(:handlers, fn ->
       Modules.own()
       |> Enum.reject(&Modules.get(&1).framework?)
       |> Enum.flat_map(&handlers/1)
@@ -150,7 +150,7 @@ defmodule Netsplit.Explore.Graph do
     end)[tag] || []
   end
 
-  defp configured(uses, module) do
+  defp config_references(uses, module) do
     if Enum.any?(uses, &match?({:call, m, _} when m in [Application, :application], &1)),
       do:
         Enum.flat_map(
@@ -162,11 +162,11 @@ defmodule Netsplit.Explore.Graph do
 
   # Maps `{application, key}` to the atoms and functions in that config value.
   defp configuration do
-    Modules.once(:configuration, fn ->
+    Modules.memoize(:configuration, fn ->
       for path <- Enum.map(:code.get_path(), &to_string/1),
           Netsplit.Files.real(path) != path,
           name = Path.basename(Path.dirname(path)),
-          name not in @contained,
+          name not in @contained_dependencies,
           {key, value} <- Application.get_all_env(String.to_atom(name)),
           not (Places.own?(key) and Modules.get(key).framework?),
           into: %{},

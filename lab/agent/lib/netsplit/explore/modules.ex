@@ -27,7 +27,8 @@ defmodule Netsplit.Explore.Modules do
   @doc "The user's modules."
   @spec own() :: [module]
   def own,
-    do: once(:own, fn -> files() |> Map.keys() |> Enum.filter(&Places.own?/1) |> Enum.sort() end)
+    do:
+      memoize(:own, fn -> files() |> Map.keys() |> Enum.filter(&Places.own?/1) |> Enum.sort() end)
 
   @doc "The name of the application that has a module. It is nil for OTP and Elixir."
   @spec application(term) :: String.t() | nil
@@ -35,9 +36,9 @@ defmodule Netsplit.Explore.Modules do
     do: with(file when file != nil <- files()[module], do: Enum.at(Path.split(file), -3))
 
   @doc "The modules of an application, by the names of the functions that they export."
-  @spec exporting(String.t() | nil) :: %{atom => [{module, arity}]}
-  def exporting(name) do
-    once({:exporting, name}, fn ->
+  @spec modules_by_export(String.t() | nil) :: %{atom => [{module, arity}]}
+  def modules_by_export(name) do
+    memoize({:exporting, name}, fn ->
       exports =
         for {module, file} <- files(),
             application(module) == name,
@@ -51,7 +52,7 @@ defmodule Netsplit.Explore.Modules do
 
   @spec get(module) :: t
   def get(module) do
-    once({:module, module}, fn ->
+    memoize({:module, module}, fn ->
       file = Map.fetch!(files(), module)
       key = {Cache.stamp([file]), __MODULE__.module_info(:md5), Compiled.module_info(:md5)}
       Cache.fetch("#{module}.explore", key, fn -> read(File.read!(file)) end)
@@ -59,14 +60,14 @@ defmodule Netsplit.Explore.Modules do
   end
 
   @doc "Computes a value once in this process."
-  @spec once(term, function) :: term
-  def once(key, compute) do
+  @spec memoize(term, function) :: term
+  def memoize(key, compute) do
     with :none <- Process.get({__MODULE__, key}, :none),
          do: tap(compute.(), &Process.put({__MODULE__, key}, &1))
   end
 
   defp files do
-    once(:files, fn ->
+    memoize(:files, fn ->
       for path <- Enum.map(:code.get_path(), &to_string/1),
           Path.basename(path) == "ebin" and Netsplit.Files.real(path) != path,
           {:ok, names} <- [File.ls(path)],
@@ -110,7 +111,7 @@ defmodule Netsplit.Explore.Modules do
         clauses
         |> Enum.group_by(&{&1.name, &1.arity}, & &1.head)
         |> Map.new(fn {key, heads} -> {key, Enum.take(heads, 3)} end),
-      defaults: Map.new(Enum.flat_map(forms, &default/1)),
+      defaults: Map.new(Enum.flat_map(forms, &default_arity_entry/1)),
       attributes:
         for(
           {:attribute, _, key, value} when key in [:spec, :type, :opaque] <- forms,
@@ -124,7 +125,7 @@ defmodule Netsplit.Explore.Modules do
     }
   end
 
-  defp default(
+  defp default_arity_entry(
          {:function, _, name, arity,
           [{:clause, _, patterns, [], [{:call, _, {:atom, _, name}, arguments}]}]}
        )
@@ -137,7 +138,7 @@ defmodule Netsplit.Explore.Modules do
     if length(positions) == arity, do: [{{name, arity}, {length(arguments), positions}}], else: []
   end
 
-  defp default(_form), do: []
+  defp default_arity_entry(_form), do: []
 
   defp tag({:atom, _, atom}), do: atom
   defp tag({:tuple, _, [first | _]}), do: tag(first)

@@ -14,8 +14,8 @@ defmodule Netsplit.Explore.Rehearsal do
     World
   }
 
-  @keys 6
-  @empty [nil, false, 0, [], %{}]
+  @max_keys 6
+  @empty_values [nil, false, 0, [], %{}]
 
   @doc """
   Returns the workload and the dropped functions. With `deploy?`, it also keeps internal calls and
@@ -24,8 +24,8 @@ defmodule Netsplit.Explore.Rehearsal do
   @spec run([Candidates.t()], [map], boolean) :: map
   def run(candidates, preferred, deploy?) do
     world = World.new(preferred, deploy?)
-    if Netsplit.Fence.needs?(), do: Fenced.idle()
-    world = Enum.reduce(candidates, world, &consider/2)
+    if Netsplit.Fence.boot_has_needs?(), do: Fenced.learn_idle_access()
+    world = Enum.reduce(candidates, world, &try_candidate/2)
 
     # Retry the dropped candidates: a call may depend on one that was tried after it.
     again =
@@ -35,20 +35,20 @@ defmodule Netsplit.Explore.Rehearsal do
 
     world =
       again
-      |> Enum.reduce(%{world | last?: true}, &consider/2)
-      |> recheck()
-      |> improve()
-      |> confirm()
+      |> Enum.reduce(%{world | last?: true}, &try_candidate/2)
+      |> recheck_no_ops()
+      |> retry_with_later_results()
+      |> drop_crashing_calls()
       |> LateEffects.clear()
 
     %{
       calls:
         Enum.map(
-          Results.arrange(world.plan),
+          Results.order_for_drill(world.plan),
           &Map.take(&1, [:role, :text, :name, :arguments, :key, :from])
         ),
       wrote: Enum.any?(world.plan, &wrote?(&1, deploy?)),
-      keys: min(@keys, div(World.most_processes(), max(processes(world.plan), 1))),
+      keys: min(@max_keys, div(World.max_processes(), max(spawned_count(world.plan), 1))),
       dropped: for({name, reason} <- Enum.sort(world.dropped), do: %{name: name, reason: reason})
     }
   end
@@ -61,23 +61,23 @@ defmodule Netsplit.Explore.Rehearsal do
         (seen? or deploy? or Enum.any?([:starts, :stores, :queries], &(&1 in does)))
 
   # Retries calls that had no effect: a removal tried before the writes had nothing to remove.
-  defp recheck(%{plan: plan} = world) do
+  defp recheck_no_ops(%{plan: plan} = world) do
     for {%{seen?: false, offers?: false} = call, index} <- Enum.with_index(plan),
         call.role != :remove and Enum.any?(Enum.drop(plan, index + 1), & &1.seen?),
         reduce: world do
       world ->
-        trial = World.make(call, world, hd(world.keys), 1, node())
+        trial = World.run_call(call, world, hd(world.keys), 1, node())
         without = %{world | plan: List.delete(world.plan, call)}
 
         cond do
-          World.late?(world) ->
+          World.out_of_time?(world) ->
             world
 
           trial.ended > 0 ->
-            consider(call.candidate, World.renew(without))
+            try_candidate(call.candidate, World.restart_and_reapply(without))
 
-          trial.changed != [] and trial.changed -- Trial.idle(80) != [] ->
-            consider(call.candidate, World.refill(without))
+          trial.changed != [] and trial.changed -- Trial.idle_changes(80) != [] ->
+            try_candidate(call.candidate, World.reapply_plan(without))
 
           true ->
             world
@@ -86,7 +86,7 @@ defmodule Netsplit.Explore.Rehearsal do
   end
 
   # Retries calls that found nothing, now that the results of later calls can be their arguments.
-  defp improve(%{plan: plan} = world) do
+  defp retry_with_later_results(%{plan: plan} = world) do
     for {call, index} <- Enum.with_index(plan),
         rank(call) == 1 and call.key != nil and not call.offers?,
         Enum.any?(
@@ -95,17 +95,20 @@ defmodule Netsplit.Explore.Rehearsal do
         ),
         reduce: world do
       world ->
-        tried = consider(call.candidate, %{world | plan: List.delete(world.plan, call)})
+        tried = try_candidate(call.candidate, %{world | plan: List.delete(world.plan, call)})
         better? = Enum.any?(tried.plan, &(&1.name == call.name and rank(&1) == 0))
         if better?, do: tried, else: %{tried | plan: world.plan, dropped: world.dropped}
     end
   end
 
-  defp consider(%{mfa: {module, name, _}} = candidate, world) do
+  defp try_candidate(%{mfa: {module, name, _}} = candidate, world) do
     {variants, known} = Variants.of(candidate, world)
 
     part? =
-      Enum.any?(world.plan, &(&1.role != :read and Candidates.inside?(candidate, &1.candidate)))
+      Enum.any?(
+        world.plan,
+        &(&1.role != :read and Candidates.called_by?(candidate, &1.candidate))
+      )
 
     {best, world} =
       Enum.reduce_while(variants, {nil, world}, fn variant, {best, world} ->
@@ -113,7 +116,7 @@ defmodule Netsplit.Explore.Rehearsal do
           "#{inspect(module)}.#{Macro.inspect_atom(:remote_call, name)}(#{Enum.join(variant.arguments, ", ")})"
 
         cond do
-          World.late?(world) ->
+          World.out_of_time?(world) ->
             {:halt, {best, world}}
 
           not promising?(variant, best, known) ->
@@ -130,7 +133,7 @@ defmodule Netsplit.Explore.Rehearsal do
         end
       end)
 
-    case objection(best, world) do
+    case drop_reason(best, world) do
       nil -> keep(best, world)
       reason -> %{world | dropped: Map.put_new(world.dropped, candidate.name, reason)}
     end
@@ -152,23 +155,23 @@ defmodule Netsplit.Explore.Rehearsal do
   # Lower is better. `:ok` alone is not the best rank, since a cast to a missing key returns it
   # too.
   defp rank(%{outcome: :ok, role: :read, values: [value | _]}),
-    do: if(value in @empty, do: 1, else: 0)
+    do: if(value in @empty_values, do: 1, else: 0)
 
   defp rank(%{outcome: :ok, seen?: seen?}), do: if(seen?, do: 0, else: 1)
   defp rank(%{outcome: {:fenced, _}}), do: 0
   defp rank(%{outcome: {:refused, _}}), do: 2
   defp rank(_failed), do: 3
 
-  defp objection(nil, _world), do: World.too_late()
-  defp objection(%{outcome: {:refused, _}}, %{deploy?: true, last?: true}), do: nil
-  defp objection(%{outcome: {_, why}}, _world), do: why
+  defp drop_reason(nil, _world), do: World.out_of_time_reason()
+  defp drop_reason(%{outcome: {:refused, _}}, %{deploy?: true, last?: true}), do: nil
+  defp drop_reason(%{outcome: {_, why}}, _world), do: why
 
-  defp objection(%{candidate: candidate, role: role} = call, %{plan: plan} = world) do
-    outer = Enum.find(plan, &(&1.role == role and Candidates.inside?(candidate, &1.candidate)))
+  defp drop_reason(%{candidate: candidate, role: role} = call, %{plan: plan} = world) do
+    outer = Enum.find(plan, &(&1.role == role and Candidates.called_by?(candidate, &1.candidate)))
 
     cond do
-      processes([call | plan]) > World.most_processes() ->
-        "it starts more than the #{World.most_processes()} processes that are allowed"
+      spawned_count([call | plan]) > World.max_processes() ->
+        "it starts more than the #{World.max_processes()} processes that are allowed"
 
       :added in candidate.does ->
         nil
@@ -190,7 +193,7 @@ defmodule Netsplit.Explore.Rehearsal do
     end
   end
 
-  defp processes(plan), do: plan |> Enum.map(& &1.spawned) |> Enum.sum()
+  defp spawned_count(plan), do: plan |> Enum.map(& &1.spawned) |> Enum.sum()
 
   defp keep(%{role: :start, spawned: 0, candidate: %{does: does, name: name}} = call, world) do
     if :starts in does and Enum.any?(world.plan, &(&1.spawned > 0)),
@@ -209,17 +212,20 @@ defmodule Netsplit.Explore.Rehearsal do
          do: %{call | role: :change, offers?: false},
          else: call
 
-    world = World.remember(world, call, call.values)
+    world = World.store_results(world, call, call.values)
     %{world | plan: world.plan ++ [call], dropped: Map.delete(world.dropped, call.name)}
   end
 
   # Replays the plan on both nodes, and drops calls that crash on data stored by later calls.
-  defp confirm(world) do
+  defp drop_crashing_calls(world) do
     calls = Enum.filter(world.plan, &(&1.role in [:change, :read]))
 
     case Enum.find_value([node() | Node.list()], &elem(World.replay(calls, world, 3, &1), 1)) do
-      nil -> world
-      {call, why} -> world |> World.drop(call, why) |> World.renew() |> confirm()
+      nil ->
+        world
+
+      {call, why} ->
+        world |> World.drop(call, why) |> World.restart_and_reapply() |> drop_crashing_calls()
     end
   end
 end

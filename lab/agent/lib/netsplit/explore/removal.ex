@@ -20,24 +20,41 @@ defmodule Netsplit.Explore.Removal do
     scope = fn holds? -> if keyed? and each?.(holds?), do: :keyed, else: :shared end
 
     cond do
-      shows?.(&(&1.ended > 0 and &1.spawned > 0)) -> :restart
-      shows?.(&(&1.ended > 0)) -> scope.(&(&1.ended > 0))
-      first.outcome != :ok or not (named? or first.shrank?) -> nil
-      lasting?(Enum.reject(repeats, & &1.shrank?)) -> nil
-      shows?.(& &1.shrank?) -> scope.(& &1.shrank?)
-      not named? or first.spawned > 0 -> nil
-      lasting?(if keyed?, do: firsts, else: [first, first]) -> scope.(&(&1.changed != []))
+      shows?.(&(&1.ended > 0 and &1.spawned > 0)) ->
+        :restart
+
+      shows?.(&(&1.ended > 0)) ->
+        scope.(&(&1.ended > 0))
+
+      first.outcome != :ok or not (named? or first.shrank?) ->
+        nil
+
+      both_changed_state?(Enum.reject(repeats, & &1.shrank?)) ->
+        nil
+
+      shows?.(& &1.shrank?) ->
+        scope.(& &1.shrank?)
+
+      not named? or first.spawned > 0 ->
+        nil
+
+      both_changed_state?(if keyed?, do: firsts, else: [first, first]) ->
+        scope.(&(&1.changed != []))
+
       # Assume an unobservable removal, such as in a database: a read would return data.
-      first.value in [:ok, true] -> scope.(&(&1.outcome == :ok))
-      true -> nil
+      first.value in [:ok, true] ->
+        scope.(&(&1.outcome == :ok))
+
+      true ->
+        nil
     end
   end
 
   # Whether both trials changed something that does not change by itself.
-  defp lasting?([one, other]) do
+  defp both_changed_state?([one, other]) do
     both = Enum.filter(one.changed, &(&1 in other.changed))
-    both != [] and both -- Trial.idle(80) != []
+    both != [] and both -- Trial.idle_changes(80) != []
   end
 
-  defp lasting?(_fewer), do: false
+  defp both_changed_state?(_fewer), do: false
 end

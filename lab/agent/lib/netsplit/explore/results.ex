@@ -14,14 +14,14 @@ defmodule Netsplit.Explore.Results do
   def keys([one, _ | _]) when is_pid(one), do: {[], ["started"]}
 
   def keys([one, _ | _]) when is_map(one),
-    do: {for(field <- Enum.take(ids(one), 2), do: "started.#{field}"), ["started"]}
+    do: {for(field <- Enum.take(id_fields(one), 2), do: "started.#{field}"), ["started"]}
 
   def keys([one, _ | _]) when not is_tuple(one), do: {["started"], []}
   def keys(_values), do: {[], []}
 
   @doc "Whether each result has a distinct id, as when every call stores a new record."
-  @spec fresh?([term]) :: boolean
-  def fresh?(values) do
+  @spec distinct_ids?([term]) :: boolean
+  def distinct_ids?(values) do
     identities = Enum.map(values, &identity/1)
     length(values) > 1 and nil not in identities and identities == Enum.uniq(identities)
   end
@@ -30,27 +30,30 @@ defmodule Netsplit.Explore.Results do
   Orders a plan for a drill, in which `started` is the result of the last start above a call. A change
   whose result is used becomes a start.
   """
-  @spec arrange([map]) :: [map]
-  def arrange(plan) do
+  @spec order_for_drill([map]) :: [map]
+  def order_for_drill(plan) do
     used = Enum.map(plan, & &1.from)
     plan = for call <- plan, do: if(call.name in used, do: %{call | role: :start}, else: call)
-    below(nil, plan)
+    dependents_in_order(nil, plan)
   end
 
-  defp below(name, plan) do
+  defp dependents_in_order(name, plan) do
     calls = Enum.filter(plan, &(&1.from == name))
 
     calls =
       if name, do: Enum.sort_by(calls, &{&1.role == :start, &1.role == :remove}), else: calls
 
-    Enum.flat_map(calls, &[&1 | below(&1.name, plan)])
+    Enum.flat_map(calls, &[&1 | dependents_in_order(&1.name, plan)])
   end
 
   defp identity(id) when is_binary(id) or is_integer(id) or is_reference(id), do: id
-  defp identity(map) when is_map(map), do: if(ids(map) != [], do: Map.take(map, ids(map)))
+
+  defp identity(map) when is_map(map),
+    do: if(id_fields(map) != [], do: Map.take(map, id_fields(map)))
+
   defp identity(_other), do: nil
 
-  defp ids(map) do
+  defp id_fields(map) do
     fields =
       for field when is_atom(field) <- Map.keys(map),
           "#{field}" =~ ~r/^(\w+_)?(id|uuid|code|slug|ref|token)$/,

@@ -15,7 +15,7 @@ defmodule Netsplit.Explore.Snapshot do
           crashes: [{node, {non_neg_integer, String.t()}}]
         }
 
-  @largest_table 1_000
+  @max_hashed_rows 1_000
   @timeout 200
 
   @spec take() :: t
@@ -53,7 +53,9 @@ defmodule Netsplit.Explore.Snapshot do
     states =
       for({pid, fields} <- servers, do: {{pid, own[pid]}, fields}) ++
         for table <- tables,
-            do: {{{node(), table}, :ets.info(table, :name)}, [%{field: "", digest: rows(table)}]}
+            do:
+              {{{node(), table}, :ets.info(table, :name)},
+               [%{field: "", digest: table_digest(table)}]}
 
     counts =
       for({{pid, _}, size} <- sizes, do: {pid, size}) ++
@@ -74,21 +76,21 @@ defmodule Netsplit.Explore.Snapshot do
   end
 
   defp size(pid) do
-    elements(:sys.get_state(pid, @timeout))
+    count_elements(:sys.get_state(pid, @timeout))
   catch
     :exit, _busy_or_gone -> nil
   end
 
-  defp elements([head | tail]), do: 1 + elements(head) + elements(tail)
-  defp elements(map) when is_map(map), do: elements(Map.values(map))
+  defp count_elements([head | tail]), do: 1 + count_elements(head) + count_elements(tail)
+  defp count_elements(map) when is_map(map), do: count_elements(Map.values(map))
 
-  defp elements(tuple) when is_tuple(tuple),
-    do: elements(Tuple.to_list(tuple)) - tuple_size(tuple)
+  defp count_elements(tuple) when is_tuple(tuple),
+    do: count_elements(Tuple.to_list(tuple)) - tuple_size(tuple)
 
-  defp elements(_leaf), do: 0
+  defp count_elements(_leaf), do: 0
 
-  defp rows(table) do
-    with size when size <= @largest_table <- :ets.info(table, :size),
+  defp table_digest(table) do
+    with size when size <= @max_hashed_rows <- :ets.info(table, :size),
          do: :erlang.phash2(:ets.tab2list(table))
   rescue
     ArgumentError -> :ets.info(table, :size)

@@ -16,9 +16,9 @@ defmodule Netsplit.Explore.Trial do
 
   @timeout 2_000
   # Time for the messages that a call triggers to be handled.
-  @pause 8
+  @settle_ms 8
   # Maximum time for a registry to replicate a new name to the other node.
-  @registry 2_000
+  @registry_sync_ms 2_000
 
   @spec run(String.t(), keyword, node) :: t
   def run(text, binding, node) do
@@ -27,10 +27,10 @@ defmodule Netsplit.Explore.Trial do
     result = Evaluation.run(fn -> evaluate(text, binding, node) end, @timeout)
     # This snapshot is a barrier: reading a server's state waits for its queued messages.
     Snapshot.take()
-    Process.sleep(@pause)
+    Process.sleep(@settle_ms)
     now = Snapshot.take()
     ended = System.monotonic_time(:millisecond)
-    await_names(now, ended + @registry)
+    await_names(now, ended + @registry_sync_ms)
 
     %{
       outcome: outcome(result, crash(now.crashes -- before.crashes, node)),
@@ -44,8 +44,8 @@ defmodule Netsplit.Explore.Trial do
   end
 
   @doc "Returns the state fields that change within `ms` when no call is made."
-  @spec idle(timeout) :: [term]
-  def idle(ms) do
+  @spec idle_changes(timeout) :: [term]
+  def idle_changes(ms) do
     before = Snapshot.take()
     Process.sleep(ms)
     changes(before, Snapshot.take())

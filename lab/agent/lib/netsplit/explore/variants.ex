@@ -3,7 +3,7 @@ defmodule Netsplit.Explore.Variants do
 
   alias Netsplit.Explore.{Arguments, Candidates, Results, World}
 
-  @most_sources 3
+  @max_sources 3
 
   @doc "The lists of arguments to try, and the keys that have identified something so far."
   @spec of(Candidates.t(), World.t()) :: {[map], [String.t()]}
@@ -15,7 +15,7 @@ defmodule Netsplit.Explore.Variants do
         {call, Candidates.related?(candidate, call.candidate)}
       end
 
-    sources = sources |> Enum.sort_by(&(not elem(&1, 1))) |> Enum.take(@most_sources)
+    sources = sources |> Enum.sort_by(&(not elem(&1, 1))) |> Enum.take(@max_sources)
 
     with_keys = fn source, given ->
       {early, late} = if source, do: Results.keys(source.values), else: {[], []}

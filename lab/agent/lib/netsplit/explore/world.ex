@@ -13,7 +13,7 @@ defmodule Netsplit.Explore.World do
   @type call :: map
   @type t :: map
 
-  @seconds 45
+  @time_limit_seconds 45
 
   @doc """
   Creates the initial state. In a deploy, `preferred` are the calls chosen for the other version.
@@ -35,20 +35,20 @@ defmodule Netsplit.Explore.World do
   end
 
   @doc "How many processes the calls may start."
-  @spec most_processes() :: pos_integer
-  def most_processes, do: 240
+  @spec max_processes() :: pos_integer
+  def max_processes, do: 240
 
   @doc "Whether the elapsed time exceeds the rehearsal's time limit multiplied by `times`."
-  @spec late?(t, pos_integer) :: boolean
-  def late?(world, times \\ 1),
-    do: System.monotonic_time(:second) > world.began + times * @seconds
+  @spec out_of_time?(t, pos_integer) :: boolean
+  def out_of_time?(world, times \\ 1),
+    do: System.monotonic_time(:second) > world.began + times * @time_limit_seconds
 
-  @spec too_late() :: String.t()
-  def too_late, do: "the rehearsal's #{@seconds} s were over"
+  @spec out_of_time_reason() :: String.t()
+  def out_of_time_reason, do: "the rehearsal's #{@time_limit_seconds} s were over"
 
   @doc "Runs the call for one key, with `started` bound to the result it depends on."
-  @spec make(call, t, integer, integer, node) :: Trial.t()
-  def make(%{text: text, from: from, candidate: candidate}, world, key, i, node) do
+  @spec run_call(call, t, integer, integer, node) :: Trial.t()
+  def run_call(%{text: text, from: from, candidate: candidate}, world, key, i, node) do
     binding = [key: key, i: i, started: world.started[from][key]]
     trial = Fenced.trial(candidate, fn -> Trial.run(text, binding, node) end)
 
@@ -63,25 +63,25 @@ defmodule Netsplit.Explore.World do
   end
 
   @doc "Stores the call's result for each key, if other calls may use it."
-  @spec remember(t, call, [term]) :: t
-  def remember(world, %{offers?: true, name: name}, values),
+  @spec store_results(t, call, [term]) :: t
+  def store_results(world, %{offers?: true, name: name}, values),
     do: put_in(world.started[name], Map.new(Enum.zip(world.keys, values)))
 
-  def remember(world, _call, _values), do: world
+  def store_results(world, _call, _values), do: world
 
   @doc """
   Has the CLI restart the application on both nodes, then reapplies the plan. Needed because a
   crash loses state, and repeated crashes stop the application.
   """
-  @spec renew(t) :: t
-  def renew(world) do
+  @spec restart_and_reapply(t) :: t
+  def restart_and_reapply(world) do
     Fenced.restart(fn -> Netsplit.Control.pause(:rehearsal_damaged, nil) end)
-    refill(world)
+    reapply_plan(world)
   end
 
   @doc "Applies the plan to two new keys."
-  @spec refill(t) :: t
-  def refill(world) do
+  @spec reapply_plan(t) :: t
+  def reapply_plan(world) do
     world = %{world | keys: Enum.map(world.keys, &(&1 + 2)), started: %{}}
 
     world.plan
@@ -96,9 +96,9 @@ defmodule Netsplit.Explore.World do
   @spec replay([call], t, integer, node, [atom]) :: {t, {call, String.t()} | nil}
   def replay(calls, world, i, node, failures \\ [:crashed]) do
     Enum.reduce(calls, {world, nil}, fn call, {world, crash} ->
-      trials = Enum.map(world.keys, &make(call, world, &1, i, node))
+      trials = Enum.map(world.keys, &run_call(call, world, &1, i, node))
       found = List.first(for %{outcome: {kind, why}} <- trials, kind in failures, do: {call, why})
-      {remember(world, call, Enum.map(trials, & &1.value)), crash || found}
+      {store_results(world, call, Enum.map(trials, & &1.value)), crash || found}
     end)
   end
 

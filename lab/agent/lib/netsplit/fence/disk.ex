@@ -13,7 +13,7 @@ defmodule Netsplit.Fence.Disk do
 
   # How each function accesses its leading path arguments. `:name` and `:read_name` act on a
   # symlink itself instead of its target.
-  @uses %{
+  @path_access %{
     open: [:write],
     write_file: [:write],
     write_file_info: [:write],
@@ -37,7 +37,7 @@ defmodule Netsplit.Fence.Disk do
   @max_links 40
 
   @spec functions() :: [atom]
-  def functions, do: Map.keys(@uses)
+  def functions, do: Map.keys(@path_access)
 
   @doc """
   Creates the table of diverted paths. The caller owns it, so it must live as long as the VM.
@@ -51,26 +51,29 @@ defmodule Netsplit.Fence.Disk do
       for <<size::32, encoded::binary-size(size) <- entries>> do
         {path, _} = entry = :erlang.binary_to_term(encoded)
         :ets.insert(__MODULE__, entry)
-        Copy.fetched(path)
+        Copy.mark_fetched(path)
       end
     end
   end
 
   @spec call(:prim_file, atom, [term]) :: term
   def call(:prim_file, name, arguments) do
-    uses = if reads?(name, arguments), do: [:read], else: @uses[name]
+    uses = if reads?(name, arguments), do: [:read], else: @path_access[name]
     {paths, rest} = Enum.split(arguments, length(uses))
-    led = for {use, path} <- Enum.zip(uses, paths), do: lead(use, path, name)
+    led = for {use, path} <- Enum.zip(uses, paths), do: route_path(use, path, name)
     result = apply(:prim_file, name, led ++ rest)
-    if name in [:list_dir, :list_dir_all], do: listed(result, hd(paths), name), else: result
+
+    if name in [:list_dir, :list_dir_all],
+      do: merge_listing(result, hd(paths), name),
+      else: result
   end
 
   defp reads?(:open, [_, modes]), do: not Enum.any?([:write, :append, :exclusive], &(&1 in modes))
   defp reads?(_name, _arguments), do: false
 
-  defp lead(:text, name, _function), do: name
+  defp route_path(:text, name, _function), do: name
 
-  defp lead(use, name, _function) when use in [:read, :read_name] do
+  defp route_path(use, name, _function) when use in [:read, :read_name] do
     with true <- :ets.info(__MODULE__, :size) > 0,
          path when path != nil <- resolve(name, use == :read),
          true <- diverted?(path),
@@ -78,7 +81,7 @@ defmodule Netsplit.Fence.Disk do
          else: (_ -> name)
   end
 
-  defp lead(use, name, function) do
+  defp route_path(use, name, function) do
     {writable, _} = :persistent_term.get(__MODULE__)
     path = resolve(name, use == :write)
 
@@ -92,14 +95,17 @@ defmodule Netsplit.Fence.Disk do
   defp divert(path, function) do
     target = "write in #{Path.dirname(path)}"
     known = :ets.lookup(__MODULE__, path)
-    expected? = known == [{path, true}] or Fence.starting?() or store?(path)
+    expected? = known == [{path, true}] or Fence.starting?() or dets_or_mnesia?(path)
 
-    if expected? or not Fence.passes?(target) do
+    if expected? or not Fence.permitted?(target) do
       # Do not report these: a new directory holds no data, and DETS deletes a file before
       # creating it.
       empty? = function == :make_dir or (function == :delete and Copy.stat(copy(path)) == nil)
-      unless expected? or empty?, do: Fence.meet(target)
-      tap(copy(path), fn _ -> if known != [{path, expected?}], do: note({path, expected?}) end)
+      unless expected? or empty?, do: Fence.block(target)
+
+      tap(copy(path), fn _ ->
+        if known != [{path, expected?}], do: record_diversion({path, expected?})
+      end)
     else
       # A permitted write needs its real directory, which a boot may have created only in the
       # copy.
@@ -116,7 +122,7 @@ defmodule Netsplit.Fence.Disk do
     end
   end
 
-  defp store?(path) do
+  defp dets_or_mnesia?(path) do
     case {Process.get(:"$initial_call"), :application.get_env(:mnesia, :dir)} do
       {{:dets, _, _}, _} -> true
       {_, {:ok, directory}} -> Files.within?(path, List.wrap(resolve(directory, true)))
@@ -124,7 +130,7 @@ defmodule Netsplit.Fence.Disk do
     end
   end
 
-  defp note(entry) do
+  defp record_diversion(entry) do
     {_, journal} = :persistent_term.get(__MODULE__)
     :ets.insert(__MODULE__, entry)
     encoded = :erlang.term_to_binary(entry)
@@ -144,7 +150,7 @@ defmodule Netsplit.Fence.Disk do
   end
 
   # Merges a directory's real entries with those that were diverted into the copy.
-  defp listed({:ok, names} = result, name, function) do
+  defp merge_listing({:ok, names} = result, name, function) do
     {writable, _} = :persistent_term.get(__MODULE__)
 
     with true <- :ets.info(__MODULE__, :size) > 0,
@@ -156,14 +162,14 @@ defmodule Netsplit.Fence.Disk do
             entry <- entries,
             do: entry
 
-      exists? = &(Copy.stat(lead(:read_name, Path.join(path, text(&1)), function)) != nil)
+      exists? = &(Copy.stat(route_path(:read_name, Path.join(path, text(&1)), function)) != nil)
       {:ok, Enum.filter(Enum.uniq(names ++ others), exists?)}
     else
       _ -> result
     end
   end
 
-  defp listed(error, _name, _function), do: error
+  defp merge_listing(error, _name, _function), do: error
 
   # Returns the absolute path with symlinks resolved (the last only if `follow?`), or nil if
   # `name` is not a file name.

@@ -32,7 +32,7 @@ defmodule Netsplit.Fence.Gates do
       {{module, name, arity}, {__MODULE__, gate}}
     end
 
-  @links links
+  @import_redirects links
   @primitives for {_, module, _} <- gates, uniq: true, do: Atom.to_string(module)
 
   @spec install() :: :ok
@@ -58,7 +58,7 @@ defmodule Netsplit.Fence.Gates do
   defp reload(module, <<31, 139, _::binary>> = zipped), do: reload(module, :zlib.gunzip(zipped))
 
   defp reload(module, beam) do
-    with code when code != beam <- fenced(beam) do
+    with code when code != beam <- relink_primitives(beam) do
       :code.purge(module)
       {:module, ^module} = :erlang.load_module(module, code)
       true
@@ -68,13 +68,13 @@ defmodule Netsplit.Fence.Gates do
   @doc false
   @spec call(:erts_internal, :prepare_loading, [term]) :: term
   def call(:erts_internal, :prepare_loading, [module, beam]),
-    do: :erts_internal.prepare_loading(module, fenced(beam))
+    do: :erts_internal.prepare_loading(module, relink_primitives(beam))
 
-  defp fenced(beam) do
+  defp relink_primitives(beam) do
     with true <- is_binary(beam) and :binary.match(beam, @primitives) != :nomatch,
          {:ok, {_, [imports: imports]}} <- :beam_lib.chunks(beam, [:imports]),
-         true <- :lists.any(&is_map_key(@links, &1), imports) do
-      Rewrite.relink(beam, @links)
+         true <- :lists.any(&is_map_key(@import_redirects, &1), imports) do
+      Rewrite.relink(beam, @import_redirects)
     else
       _ -> beam
     end

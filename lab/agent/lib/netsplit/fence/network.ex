@@ -63,7 +63,10 @@ defmodule Netsplit.Fence.Network do
     {place, local?} = describe(address)
     datagram? = name in [:sendto, :sendmsg]
     verdict = Fence.admit(if(datagram?, do: "send to ", else: "connect to ") <> place, local?)
-    if verdict == :boot and not datagram?, do: Fence.opened(socket, "send to " <> place)
+
+    if verdict == :boot and not datagram?,
+      do: Fence.track_boot_socket(socket, "send to " <> place)
+
     verdict != :refused
   end
 

@@ -6,7 +6,7 @@ defmodule Netsplit.Fence.Programs do
   alias Netsplit.Fence
 
   # These drivers access nothing outside, or are checked by `Netsplit.Fence.Network`.
-  @drivers ~w(tcp_inet udp_inet sctp_inet ram_file_drv)
+  @harmless_drivers ~w(tcp_inet udp_inet sctp_inet ram_file_drv)
 
   @doc "Checks a port operation. If blocked, returns the error reason for `:erlang` to raise."
   @spec call(:erts_internal, :open_port | :port_command, [term]) :: term
@@ -14,7 +14,7 @@ defmodule Netsplit.Fence.Programs do
     case if(harmless?(name), do: :permitted, else: Fence.admit("run #{program(name)}", true)) do
       :refused -> :eacces
       :permitted -> :erts_internal.open_port(name, settings)
-      :boot -> started(:erts_internal.open_port(name, settings), name)
+      :boot -> track_boot_port(:erts_internal.open_port(name, settings), name)
     end
   end
 
@@ -24,18 +24,18 @@ defmodule Netsplit.Fence.Programs do
       else: :badarg
   end
 
-  defp started(reply, name) when is_reference(reply),
-    do: receive(do: ({^reply, result} -> started(result, name)))
+  defp track_boot_port(reply, name) when is_reference(reply),
+    do: receive(do: ({^reply, result} -> track_boot_port(result, name)))
 
-  defp started(port, name) do
-    if is_port(port), do: Fence.opened(port, "send to the program #{program(name)}")
+  defp track_boot_port(port, name) do
+    if is_port(port), do: Fence.track_boot_socket(port, "send to the program #{program(name)}")
     port
   end
 
   defp harmless?({:fd, _, _}), do: true
 
   defp harmless?({kind, name}) do
-    (kind != :spawn_executable and text(name) in @drivers) or
+    (kind != :spawn_executable and text(name) in @harmless_drivers) or
       Process.info(self(), :registered_name) == {:registered_name, :inet_gethost_native} or
       match?({:inet_gethost_native, _, _}, Process.get(:"$initial_call"))
   end

@@ -50,8 +50,8 @@ defmodule Netsplit.Files.Copy do
   @doc """
   Marks a path as copied before the node restarted, so that a deleted file does not reappear.
   """
-  @spec fetched(Path.t()) :: Path.t()
-  def fetched(path), do: remember(path, path)
+  @spec mark_fetched(Path.t()) :: Path.t()
+  def mark_fetched(path), do: remember(path, path)
 
   defp remember(path, resolved) do
     :ets.insert(__MODULE__, {path, resolved})

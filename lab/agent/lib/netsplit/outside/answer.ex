@@ -28,12 +28,12 @@ defmodule Netsplit.Outside.Answer do
   def ids(answer, given), do: elem(map_ids(answer, given, []), 1)
 
   @doc "Returns the result with different ids, as a second creating call would get."
-  @spec renamed(term, String.t()) :: term
-  def renamed(answer, given), do: elem(map_ids(answer, given, []), 0)
+  @spec with_new_ids(term, String.t()) :: term
+  def with_new_ids(answer, given), do: elem(map_ids(answer, given, []), 0)
 
   defp map_ids({:ok, id}, given, ids) when is_binary(id) do
     id? = id =~ ~r/\A(?=.*\d|(?!not|in|on|no)[a-z]{2,3}_)[\w-]+\z/
-    {id, ids} = if id?, do: other(id, given, ids), else: {id, ids}
+    {id, ids} = if id?, do: replace_id(id, given, ids), else: {id, ids}
     {{:ok, id}, ids}
   end
 
@@ -48,9 +48,9 @@ defmodule Netsplit.Outside.Answer do
 
       {value, ids} =
         cond do
-          name in ~w(id uuid sid ref reference) -> other(value, given, ids)
+          name in ~w(id uuid sid ref reference) -> replace_id(value, given, ids)
           name in ~w(body data) -> map_ids(value, given, ids)
-          name =~ ~r/_(id|number)\z/ and not has_id?(made) -> other(value, given, ids)
+          name =~ ~r/_(id|number)\z/ and not has_id?(made) -> replace_id(value, given, ids)
           true -> {value, ids}
         end
 
@@ -62,20 +62,20 @@ defmodule Netsplit.Outside.Answer do
 
   defp has_id?(map), do: is_map_key(map, :id) or is_map_key(map, "id")
 
-  defp other(id, given, ids) do
-    if (is_binary(id) or is_integer(id)) and id != "" and not names?(given, to_string(id)),
-      do: {next(id), [to_string(id) | ids]},
+  defp replace_id(id, given, ids) do
+    if (is_binary(id) or is_integer(id)) and id != "" and not mentions_id?(given, to_string(id)),
+      do: {next_id(id), [to_string(id) | ids]},
       else: {id, ids}
   end
 
   @doc "Whether the text of some arguments has this id."
-  @spec names?(String.t(), String.t()) :: boolean
-  def names?(text, id), do: id in String.split(text, ~r/[^\w-]+/)
+  @spec mentions_id?(String.t(), String.t()) :: boolean
+  def mentions_id?(text, id), do: id in String.split(text, ~r/[^\w-]+/)
 
-  defp next(id) when is_integer(id), do: id + 1_000
+  defp next_id(id) when is_integer(id), do: id + 1_000
 
-  defp next(<<_::binary-8, "-", rest::binary-27>> = uuid),
+  defp next_id(<<_::binary-8, "-", rest::binary-27>> = uuid),
     do: Base.encode16(binary_part(:erlang.md5(uuid), 0, 4), case: :lower) <> "-" <> rest
 
-  defp next(id), do: id <> if(id =~ ~r/\A\d+\z/, do: "0", else: "b")
+  defp next_id(id), do: id <> if(id =~ ~r/\A\d+\z/, do: "0", else: "b")
 end

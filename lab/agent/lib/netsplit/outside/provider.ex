@@ -20,44 +20,44 @@ defmodule Netsplit.Outside.Provider do
           undoes: String.t() | nil
         }
 
-  @reads ~w(get list fetch find search lookup look retrieve read load query select show describe
+  @read_verbs ~w(get list fetch find search lookup look retrieve read load query select show describe
             download head stream count exists is has can verify validate check ping resolve
             authenticate introspect inspect preview estimate quote calculate compute convert
             parse extract decode encode decrypt encrypt sign hash construct build format render
             normalize translate transcribe summarize classify categorize analyze detect suggest
             recommend predict score scan moderate embed chat ask geocode locate
             autocomplete generate refresh exchange random sleep log track measure siteverify oauth oauth2)
-  @sets ~w(put patch update set upsert delete remove destroy cancel revoke void close archive
+  @idempotent_verbs ~w(put patch update set upsert delete remove destroy cancel revoke void close archive
            enable disable activate deactivate suspend resume pause attach detach tag untag assign
            unassign unsubscribe expire invalidate purge clear release lock unlock mark sync ensure
            confirm upload store save write replace rename modify change identify ack acknowledge)
-  @sends ~w(send deliver notify email mail sms text push publish charge pay refund transfer)
-  @creates ~w(create add new issue post submit register open start make place book invite provision
+  @send_verbs ~w(send deliver notify email mail sms text push publish charge pay refund transfer)
+  @create_verbs ~w(create add new issue post submit register open start make place book invite provision
               enroll debit credit withdraw deposit)
   # Creating two of these is harmless.
-  @passing ~w(session sessions token tokens url link uuid id embedding embeddings completion
+  @disposable_nouns ~w(session sessions token tokens url link uuid id embedding embeddings completion
               completions preview quote quotes estimate signature)
-  @values ~w(now today time date timestamp enabled flag flags feature variant status state info
+  @read_nouns ~w(now today time date timestamp enabled flag flags feature variant status state info
              details config rate rates price prices balance weather forecast coordinates
              distance available availability verification profile user me)
-  @documents ~w(label invoice payment card account voucher)
-  @undoing ~w(delete remove destroy cancel void refund refunds reverse revoke release)
+  @document_nouns ~w(label invoice payment card account voucher)
+  @undo_verbs ~w(delete remove destroy cancel void refund refunds reverse revoke release)
   # The target of these verbs is not compared: a leftover file or value is harmless.
-  @storing ~w(put upload store save write)
+  @store_verbs ~w(put upload store save write)
   @prepositions ~w(for by from of with to)
   @formats ~w(json xml php aspx asmx cgi)
   @methods ~w(get head options post put patch delete)
 
   @doc "Whether a call creates what an earlier one looked for, as `create_user` after `find_user`."
-  @spec sought?(meaning, [String.t()]) :: boolean
-  def sought?(%{kind: kind, nouns: nouns}, sought),
+  @spec creates_looked_up?(meaning, [String.t()]) :: boolean
+  def creates_looked_up?(%{kind: kind, nouns: nouns}, sought),
     do: kind == :creates and Enum.any?(nouns, &(&1 in sought))
 
   @doc """
   Whether the function's name matches no known word, so that `:creates` is only the default.
   """
-  @spec unknown?(atom, [term]) :: boolean
-  def unknown?(function, arguments) do
+  @spec unknown_name?(atom, [term]) :: boolean
+  def unknown_name?(function, arguments) do
     name = Atom.to_string(function)
     request(String.trim_trailing(name, "!"), arguments) == nil and kind(words(name), nil) == nil
   end
@@ -108,7 +108,7 @@ defmodule Netsplit.Outside.Provider do
 
         # An update, such as `POST /customers/cus_1`. Exclude webhook URLs, whose secret looks
         # like an id.
-        id?(last) and String.ends_with?(Enum.at(segments, -2, ""), "s") and not hook?(uri) ->
+        id?(last) and String.ends_with?(Enum.at(segments, -2, ""), "s") and not webhook?(uri) ->
           :sets
 
         true ->
@@ -128,7 +128,7 @@ defmodule Netsplit.Outside.Provider do
     segment |> String.split([":", "."]) |> Enum.reject(&(&1 in @formats)) |> List.last() || ""
   end
 
-  defp hook?(uri), do: "#{uri.host}#{uri.path}" =~ "hook"
+  defp webhook?(uri), do: "#{uri.host}#{uri.path}" =~ "hook"
 
   @doc "The segments of a path, with `nil` for each id or secret."
   @spec route(String.t() | nil) :: [String.t() | nil]
@@ -143,13 +143,13 @@ defmodule Netsplit.Outside.Provider do
       case {kind, kind == :creates && idempotency_key(all)} do
         {:creates, nil} -> {:creates, text(content)}
         {:creates, key} -> {:sets, "idempotency key " <> text([key])}
-        {:sets, _} -> {:sets, if(List.first(words) in @storing, do: "", else: text(target))}
+        {:sets, _} -> {:sets, if(List.first(words) in @store_verbs, do: "", else: text(target))}
         {:reads, _} -> {:reads, ""}
       end
 
-    nouns = Enum.take_while(words, &(&1 not in @prepositions)) -- (@reads ++ @creates)
+    nouns = Enum.take_while(words, &(&1 not in @prepositions)) -- (@read_verbs ++ @create_verbs)
     nouns = Enum.map(nouns, &String.trim_trailing(&1, "s"))
-    undoes = if kind != :reads and Enum.any?(words, &(&1 in @undoing)), do: text(content)
+    undoes = if kind != :reads and Enum.any?(words, &(&1 in @undo_verbs)), do: text(content)
     %{kind: kind, name: name, arguments: arguments, nouns: nouns, undoes: undoes}
   end
 
@@ -169,12 +169,12 @@ defmodule Netsplit.Outside.Provider do
     noun = words |> Enum.take_while(&(&1 not in @prepositions)) |> List.last()
 
     cond do
-      verb in @sends or (verb == "generate" and noun in @documents) -> :creates
-      verb in @reads or noun in @passing -> :reads
-      verb in @sets -> :sets
-      verb in @creates -> :creates
-      noun in @values or noun in @reads -> :reads
-      noun in @sets -> :sets
+      verb in @send_verbs or (verb == "generate" and noun in @document_nouns) -> :creates
+      verb in @read_verbs or noun in @disposable_nouns -> :reads
+      verb in @idempotent_verbs -> :sets
+      verb in @create_verbs -> :creates
+      noun in @read_nouns or noun in @read_verbs -> :reads
+      noun in @idempotent_verbs -> :sets
       true -> default
     end
   end

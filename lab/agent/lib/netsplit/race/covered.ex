@@ -9,8 +9,9 @@ defmodule Netsplit.Race.Covered do
   @doc "The probe that the CLI wraps around a call. Returns the call's `result`."
   @spec note(String.t(), result) :: result when result: term
   def note(id, result) do
-    if :ets.whereis(Pause) != :undefined and Pause.side() in [:a, :b] and enclosed?(),
-      do: Pause.put({:covered, id}, true)
+    if :ets.whereis(Pause) != :undefined and Pause.side() in [:a, :b] and
+         counts_as_in_transaction?(),
+       do: Pause.put({:covered, id}, true)
 
     result
   end
@@ -20,7 +21,7 @@ defmodule Netsplit.Race.Covered do
   def among(%{ids: ids}), do: Enum.filter(ids, &Pause.get({:covered, &1}))
 
   # A task or server that works for the call cannot see its transaction, so it counts unchecked.
-  defp enclosed? do
+  defp counts_as_in_transaction? do
     Process.get(:netsplit_root) == nil or Enum.any?(Pause.get(:repos, []), &in_transaction?/1)
   end
 

@@ -32,14 +32,14 @@ defmodule Netsplit.Race.Effects do
     once = for {:sets, row} <- all, uniq: true, do: row
 
     %{
-      rows: created(all) ++ once,
+      rows: created_rows(all) ++ once,
       unanswered: for({:unanswered, name} <- all, uniq: true, do: name)
     }
   end
 
   defp noted(nodes), do: Enum.flat_map(nodes, &:erpc.call(&1, __MODULE__, :noted, []))
 
-  defp created(all),
+  defp created_rows(all),
     do: for({:creates, row} <- all, do: row) -- for({:undone, row} <- all, do: row)
 
   @doc false
@@ -54,8 +54,8 @@ defmodule Netsplit.Race.Effects do
     do: Pause.put_in_run({__MODULE__, Pause.count(__MODULE__, 1)}, {kind, what})
 
   @doc "Whether the other side of the race has not made this request yet. If so, records it."
-  @spec first?(Pause.side(), term) :: boolean
-  def first?(side, request) do
+  @spec first_to_request?(Pause.side(), term) :: boolean
+  def first_to_request?(side, request) do
     hash = :erlang.phash2(request)
 
     first? =
@@ -71,8 +71,8 @@ defmodule Netsplit.Race.Effects do
   @doc """
   Records that the named mock or fake had no result. The scenario stops after this schedule.
   """
-  @spec unanswered(String.t()) :: true
-  def unanswered(name), do: note(:unanswered, name)
+  @spec note_unanswered(String.t()) :: true
+  def note_unanswered(name), do: note(:unanswered, name)
 
   @doc "The call that this process works for, if its effects are compared."
   @spec side() :: :a | :b | nil
@@ -91,10 +91,10 @@ defmodule Netsplit.Race.Effects do
   @doc false
   @spec mail(atom, list, function) :: term
   def mail(_name, arguments, original) do
-    arguments = if Stubs.recorded?(), do: undelivered(arguments), else: arguments
+    arguments = if Stubs.recorded?(), do: with_test_adapter(arguments), else: arguments
     table = Outside.mail_table()
 
-    Outside.once(fn outermost? ->
+    Outside.track_nesting(fn outermost? ->
       counts? = outermost? and side() != nil
       if counts?, do: step(:mail, "send mail", table)
       answer = apply(original, arguments)
@@ -108,16 +108,16 @@ defmodule Netsplit.Race.Effects do
 
   # Swaps a real mail adapter for the test adapter. The test already sent the mail once, or sent
   # it to a server that only existed during the test.
-  defp undelivered([mail, config]) do
-    if remote?(config[:adapter]),
+  defp with_test_adapter([mail, config]) do
+    if remote_adapter?(config[:adapter]),
       do: [mail, Keyword.put(config, :adapter, Swoosh.Adapters.Test)],
       else: [mail, config]
   end
 
-  defp undelivered([adapter | rest]),
-    do: [if(remote?(adapter), do: Bamboo.TestAdapter, else: adapter) | rest]
+  defp with_test_adapter([adapter | rest]),
+    do: [if(remote_adapter?(adapter), do: Bamboo.TestAdapter, else: adapter) | rest]
 
-  defp remote?(adapter) do
+  defp remote_adapter?(adapter) do
     case :application.get_application(adapter) do
       {:ok, app} ->
         app not in Netsplit.Node.project().applications and not (inspect(adapter) =~ ".Local")
@@ -132,7 +132,12 @@ defmodule Netsplit.Race.Effects do
   def mox(:__dispatch__, arguments, original) do
     if side = side(),
       do:
-        cross(side, Outside.call(arguments), fn -> apply(original, arguments) end, {& &1, & &1}),
+        call_provider(
+          side,
+          Outside.call(arguments),
+          fn -> apply(original, arguments) end,
+          {& &1, & &1}
+        ),
       else: apply(original, arguments)
   end
 
@@ -147,7 +152,7 @@ defmodule Netsplit.Race.Effects do
 
     if side = side(),
       do:
-        cross(
+        call_provider(
           side,
           Outside.request(arguments),
           ask,
@@ -157,10 +162,10 @@ defmodule Netsplit.Race.Effects do
   end
 
   # `plain` converts a result to plain data, and `restore` converts it back.
-  defp cross(side, %{meaning: meaning} = crossing, ask, {plain, restore}) do
-    through(side, crossing, plain, fn ->
-      case Stubs.recorded(side, crossing) do
-        nil -> stubbed(meaning.name, ask)
+  defp call_provider(side, %{meaning: meaning} = crossing, ask, {plain, restore}) do
+    track_call(side, crossing, plain, fn ->
+      case Stubs.next_recorded_result(side, crossing) do
+        nil -> call_stub(meaning.name, ask)
         outcome -> restore.(replay(outcome, side, meaning))
       end
     end)
@@ -169,16 +174,16 @@ defmodule Netsplit.Race.Effects do
   @doc """
   Runs the provider call `ask`. If it mutates, makes it a schedule step and records its effect.
   """
-  @spec through(:a | :b, Outside.crossing(), (answer -> term), (() -> answer)) :: answer
+  @spec track_call(:a | :b, Outside.crossing(), (answer -> term), (() -> answer)) :: answer
         when answer: term
-  def through(side, %{meaning: meaning} = crossing, plain, ask) do
-    Outside.once(fn outermost? ->
+  def track_call(side, %{meaning: meaning} = crossing, plain, ask) do
+    Outside.track_nesting(fn outermost? ->
       counts? = outermost? and meaning.kind != :reads
       table = Outside.table(crossing)
       if counts?, do: step(:provider, meaning.name, table)
       answer = ask.()
       row = %{table: table, row: %{arguments: meaning.arguments}}
-      if outermost?, do: took_effect(side, meaning, row, plain.(answer))
+      if outermost?, do: record_effect(side, meaning, row, plain.(answer))
       answer
     end)
   end
@@ -186,16 +191,18 @@ defmodule Netsplit.Race.Effects do
   # Records a call's effect. A stubbed lookup stays empty even after the object is created,
   # whereas the real provider would find it and the caller would skip its create. So remember what
   # existed at each empty lookup, and do not count a second create of it.
-  defp took_effect(side, %{kind: :reads, nouns: nouns}, _row, answer) do
+  defp record_effect(side, %{kind: :reads, nouns: nouns}, _row, answer) do
     if Answer.empty?(answer),
-      do: remember({:sought, side}, {nouns, created(noted([node() | Node.list()]))})
+      do: remember({:sought, side}, {nouns, created_rows(noted([node() | Node.list()]))})
   end
 
-  defp took_effect(side, meaning, row, answer) do
-    found? = fn {nouns, existing} -> Provider.sought?(meaning, nouns) and row in existing end
+  defp record_effect(side, meaning, row, answer) do
+    found? = fn {nouns, existing} ->
+      Provider.creates_looked_up?(meaning, nouns) and row in existing
+    end
 
     undone? = fn {ids, _row} ->
-      meaning.undoes && Enum.any?(ids, &Answer.names?(meaning.undoes, &1))
+      meaning.undoes && Enum.any?(ids, &Answer.mentions_id?(meaning.undoes, &1))
     end
 
     cond do
@@ -218,23 +225,25 @@ defmodule Netsplit.Race.Effects do
   defp remember(key, item), do: Pause.put_in_run({__MODULE__, key}, [item | remembered(key)])
 
   @spec replay(Outside.outcome(), :a | :b, Provider.meaning()) :: term
-  def replay({:returned, value}, side, meaning), do: own(value, side, meaning)
+  def replay({:returned, value}, side, meaning), do: with_side_ids(value, side, meaning)
   def replay({kind, reason}, _side, _meaning), do: :erlang.raise(kind, reason, stack())
 
   defp stack, do: elem(Process.info(self(), :current_stacktrace), 1)
 
   # Side `b` always gets the new ids, whichever runs first, so ids are the same in every schedule.
-  defp own(value, :b, %{kind: :creates, arguments: given}), do: Answer.renamed(value, given)
-  defp own(value, _side, _meaning), do: value
+  defp with_side_ids(value, :b, %{kind: :creates, arguments: given}),
+    do: Answer.with_new_ids(value, given)
+
+  defp with_side_ids(value, _side, _meaning), do: value
 
   @doc "Calls a stub from the setup, and records if it is missing or no clause matches."
-  @spec stubbed(String.t(), (() -> answer)) :: answer when answer: term
-  def stubbed(name, ask) do
+  @spec call_stub(String.t(), (() -> answer)) :: answer when answer: term
+  def call_stub(name, ask) do
     ask.()
   catch
     :error, reason ->
       if Outside.unstubbed?(reason) or no_clause?(reason, __STACKTRACE__),
-        do: unanswered(name)
+        do: note_unanswered(name)
 
       :erlang.raise(:error, reason, __STACKTRACE__)
   end

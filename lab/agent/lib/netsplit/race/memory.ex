@@ -7,7 +7,7 @@ defmodule Netsplit.Race.Memory do
   alias Netsplit.Race.{Pause, Term}
 
   @timeout 500
-  @most_bytes 1_000_000
+  @max_bytes 1_000_000
 
   @doc "Records the calling process, which runs a statement, if it is a server."
   @spec note_reader() :: term
@@ -42,15 +42,15 @@ defmodule Netsplit.Race.Memory do
   def contents do
     stores = __MODULE__ |> Pause.all_in_run() |> Enum.sort()
 
-    case Enum.flat_map(stores, fn {store, _} -> encoded(store) end) do
+    case Enum.flat_map(stores, fn {store, _} -> encode_store(store) end) do
       [only] -> %{value: only}
       several -> %{value: %{tuple: several}}
     end
   end
 
-  defp encoded(store) do
+  defp encode_store(store) do
     value = read(store)
-    if :erlang.external_size(value) <= @most_bytes, do: [Term.encode(value)], else: []
+    if :erlang.external_size(value) <= @max_bytes, do: [Term.encode(value)], else: []
   catch
     # The process has exited, or the table is private.
     _, _ -> []

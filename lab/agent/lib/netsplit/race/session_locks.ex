@@ -6,7 +6,7 @@ defmodule Netsplit.Race.SessionLocks do
 
   alias Netsplit.Race.Pause
 
-  @holders """
+  @lock_holders_sql """
   SELECT pid FROM pg_locks JOIN pg_stat_activity USING (pid)
   WHERE locktype = 'advisory' AND granted AND (state = 'idle' OR pid = pg_backend_pid())
   """
@@ -14,7 +14,7 @@ defmodule Netsplit.Race.SessionLocks do
   @doc "Records the connection of a statement that asked for a session lock."
   @spec note(String.t(), term, keyword, term) :: term
   def note(sql, {:pool_ref, pool, _, _, holder, _}, options, {:ok, _, %{connection_id: id}, _}) do
-    if Keyword.get(options, :pool_size, 1) > 1 and locks?(sql) do
+    if Keyword.get(options, :pool_size, 1) > 1 and takes_session_lock?(sql) do
       side = Pause.side()
       lock = %{pool: pool, holder: holder, owner: self(), side: side, stack: Pause.stack()}
       Pause.put_in_run({__MODULE__, id}, lock)
@@ -24,7 +24,7 @@ defmodule Netsplit.Race.SessionLocks do
 
   def note(_sql, _connection, _options, _reply), do: nil
 
-  defp locks?(sql) do
+  defp takes_session_lock?(sql) do
     String.contains?(sql, ["advisory_lock", "ADVISORY_LOCK"]) and
       sql =~ ~r/\bpg_(try_)?advisory_lock(_shared)?\s*\(/i
   end
@@ -58,7 +58,7 @@ defmodule Netsplit.Race.SessionLocks do
   defp checked_in?(lock), do: :ets.info(lock.holder, :owner) != lock.owner
 
   defp holders(pool) do
-    apply(Postgrex, :query!, [pool, @holders, []]).rows
+    apply(Postgrex, :query!, [pool, @lock_holders_sql, []]).rows
   catch
     # A pool that has stopped holds no locks.
     _, _ -> []

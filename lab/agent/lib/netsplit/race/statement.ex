@@ -3,7 +3,7 @@ defmodule Netsplit.Race.Statement do
   Describes an SQL statement by its verb and tables, without its values.
 
   The SQL text does not show writes made by functions or triggers. The server reports those, and
-  `put_changed_tables/2` adds them.
+  `changed/2` adds them.
   """
 
   alias Netsplit.Race.Operations
@@ -21,7 +21,7 @@ defmodule Netsplit.Race.Statement do
 
   # These functions use `FROM` without a table, as in `EXTRACT(day FROM at)`.
   @functions_with_from ~w(extract substring trim overlay)
-  @longest_source 2_000
+  @max_source_bytes 2_000
 
   @spec describe(String.t()) :: Operations.description()
   def describe(sql) do
@@ -50,7 +50,7 @@ defmodule Netsplit.Race.Statement do
   @spec with_source(description, String.t()) :: description when description: map
   def with_source(%{effect: effect} = step, sql) do
     with true <- effect in [:read, :lock],
-         [selected, rest] when byte_size(rest) <= @longest_source <-
+         [selected, rest] when byte_size(rest) <= @max_source_bytes <-
            String.split(sql, " FROM ", parts: 2),
          true <- String.valid?(sql) do
       # The select list matters only if it may have an aggregate.
@@ -74,51 +74,71 @@ defmodule Netsplit.Race.Statement do
 
   # Unquoted names are in lower case, so a quoted one is never taken for a keyword.
   defp tokens(sql) do
-    for [token] <- Regex.scan(pattern(), sql, capture: :first),
+    for [token] <- Regex.scan(token_regex(), sql, capture: :first),
         not String.starts_with?(token, ["--", "/*", "'", "e'", "E'", "$"]),
         do: if(token =~ "\"", do: token, else: String.downcase(token, :ascii))
   end
 
-  defp pattern do
+  defp token_regex do
     with nil <- :persistent_term.get(__MODULE__, nil),
          do: tap(Regex.compile!(@token, "xs"), &:persistent_term.put(__MODULE__, &1))
   end
 
   defp tables(tokens) do
     named = for [name, "as", next] <- triples(tokens), next in ~w[( materialized not], do: name
-    for {verb, table} <- uses(tokens), table not in named, do: {verb, unquoted(table)}
+    for {verb, table} <- table_accesses(tokens), table not in named, do: {verb, unquoted(table)}
   end
 
   defp triples(tokens), do: Enum.chunk_every(tokens, 3, 1, :discard)
 
-  defp uses([keyword, "only" | rest]), do: uses([keyword | rest])
+  defp table_accesses([keyword, "only" | rest]), do: table_accesses([keyword | rest])
 
-  defp uses([verb, "or", _conflict | rest]) when verb in ~w(insert update),
-    do: uses([verb | rest])
+  defp table_accesses([verb, "or", _conflict | rest]) when verb in ~w(insert update),
+    do: table_accesses([verb | rest])
 
-  defp uses(["replace", "into", table | rest]), do: [{"REPLACE", table} | uses(rest)]
-  defp uses(["delete", "from", "only" | rest]), do: uses(["delete", "from" | rest])
-  defp uses(["insert", "into", table | rest]), do: [{"INSERT", table} | uses(rest)]
-  defp uses(["merge", "into", table | rest]), do: [{"MERGE", table} | uses(rest)]
-  defp uses(["delete", "from", table | rest]), do: [{"DELETE", table} | uses(rest)]
-  defp uses(["truncate", "table" | rest]), do: uses(["truncate" | rest])
-  defp uses(["truncate", table | rest]), do: [{"TRUNCATE", table} | uses(rest)]
-  defp uses([word, "update" | rest]) when word in ~w(for key do then), do: uses(rest)
-  defp uses(["distinct", "from" | rest]), do: uses(rest)
+  defp table_accesses(["replace", "into", table | rest]),
+    do: [{"REPLACE", table} | table_accesses(rest)]
 
-  defp uses(["update", table | rest]) do
-    if "set" in Enum.take(rest, 3), do: [{"UPDATE", table} | uses(rest)], else: uses(rest)
+  defp table_accesses(["delete", "from", "only" | rest]),
+    do: table_accesses(["delete", "from" | rest])
+
+  defp table_accesses(["insert", "into", table | rest]),
+    do: [{"INSERT", table} | table_accesses(rest)]
+
+  defp table_accesses(["merge", "into", table | rest]),
+    do: [{"MERGE", table} | table_accesses(rest)]
+
+  defp table_accesses(["delete", "from", table | rest]),
+    do: [{"DELETE", table} | table_accesses(rest)]
+
+  defp table_accesses(["truncate", "table" | rest]), do: table_accesses(["truncate" | rest])
+
+  defp table_accesses(["truncate", table | rest]),
+    do: [{"TRUNCATE", table} | table_accesses(rest)]
+
+  defp table_accesses([word, "update" | rest]) when word in ~w(for key do then),
+    do: table_accesses(rest)
+
+  defp table_accesses(["distinct", "from" | rest]), do: table_accesses(rest)
+
+  defp table_accesses(["update", table | rest]) do
+    if "set" in Enum.take(rest, 3),
+      do: [{"UPDATE", table} | table_accesses(rest)],
+      else: table_accesses(rest)
   end
 
-  defp uses([function, "(" | rest]) when function in @functions_with_from,
-    do: uses(Enum.drop_while(rest, &(&1 != ")")))
+  defp table_accesses([function, "(" | rest]) when function in @functions_with_from,
+    do: table_accesses(Enum.drop_while(rest, &(&1 != ")")))
 
-  defp uses([word, table | rest]) when word in ~w(from join) and table not in ~w[( lateral] do
-    if match?(["(" | _], rest), do: uses(rest), else: [{:read, table} | uses(rest)]
+  defp table_accesses([word, table | rest])
+       when word in ~w(from join) and table not in ~w[( lateral] do
+    if match?(["(" | _], rest),
+      do: table_accesses(rest),
+      else: [{:read, table} | table_accesses(rest)]
   end
 
-  defp uses([_ | rest]), do: uses(rest)
-  defp uses([]), do: []
+  defp table_accesses([_ | rest]), do: table_accesses(rest)
+  defp table_accesses([]), do: []
 
   defp unquoted(name),
     do: name |> String.replace("\"", "") |> String.replace_prefix("public.", "")

@@ -15,7 +15,7 @@ defmodule Netsplit.Race.Stubs do
   def share(recorded) do
     answers = Map.new(recorded, fn {side, call} -> {side, read(call[:answers])} end)
     shared = %{setup: self(), answers: answers}
-    everywhere(Pause, :put_in_run, [__MODULE__, shared])
+    call_all_nodes(Pause, :put_in_run, [__MODULE__, shared])
   end
 
   defp read(file) do
@@ -25,24 +25,24 @@ defmodule Netsplit.Race.Stubs do
     end
   end
 
-  defp everywhere(module, function, arguments) do
+  defp call_all_nodes(module, function, arguments) do
     :erpc.multicall([node() | Node.list()], module, function, arguments)
     :ok
   end
 
-  defp shared, do: Pause.get_in_run(__MODULE__, %{setup: nil, answers: %{}})
+  defp shared_state, do: Pause.get_in_run(__MODULE__, %{setup: nil, answers: %{}})
 
   @doc "Whether the raced calls were recorded from tests."
   @spec recorded?() :: boolean
-  def recorded?, do: shared().answers != %{}
+  def recorded?, do: shared_state().answers != %{}
 
   @doc """
   Returns the next recorded result for a mock call, preferring results for the same arguments. The
   last result repeats. A side whose test never reached the mock uses the other side's results.
   """
-  @spec recorded(Pause.side(), Outside.crossing()) :: Outside.outcome() | nil
-  def recorded(side, %{key: key, arguments: arguments}) do
-    {own, others} = Map.pop(shared().answers, side, [])
+  @spec next_recorded_result(Pause.side(), Outside.crossing()) :: Outside.outcome() | nil
+  def next_recorded_result(side, %{key: key, arguments: arguments}) do
+    {own, others} = Map.pop(shared_state().answers, side, [])
     hash = :erlang.phash2(arguments)
 
     of_key = fn terms ->
@@ -67,7 +67,7 @@ defmodule Netsplit.Race.Stubs do
 
   @doc "Wraps those functions of Mox that tie a stub to one process and one node."
   @spec mox(atom, list, function) :: term
-  def mox(:caller_pids, [], original), do: original.() ++ List.wrap(shared().setup)
+  def mox(:caller_pids, [], original), do: original.() ++ List.wrap(shared_state().setup)
 
   # Allow a stub from the other node: both nodes have loaded the scenario's code.
   def mox(:ok_or_remote, _arguments, _original), do: :ok
@@ -83,26 +83,32 @@ defmodule Netsplit.Race.Stubs do
   end
 
   def mox(:validate_mock!, [mock], original) do
-    if self() == shared().setup, do: Enum.each(of_helper(), &set_up(&1, mock))
+    if self() == shared_state().setup, do: Enum.each(test_helper_calls(), &set_up(&1, mock))
     original.(mock)
   end
 
   defp set_up({:defmock, [mock, options]}, mock), do: apply(Mox, :defmock, [mock, options])
 
   defp set_up({:put_env, [app, key, value | _]}, mock) do
-    if names?(value, mock), do: everywhere(Hooks, :put_env_for_schedule, [app, key, value])
+    if mentions_mock?(value, mock),
+      do: call_all_nodes(Hooks, :put_env_for_schedule, [app, key, value])
   end
 
   defp set_up(_call, _mock), do: :ok
 
-  defp names?(mock, mock), do: true
-  defp names?([head | tail], mock), do: names?(head, mock) or names?(tail, mock)
-  defp names?(tuple, mock) when is_tuple(tuple), do: names?(Tuple.to_list(tuple), mock)
-  defp names?(%{} = map, mock), do: names?(Map.values(map), mock)
-  defp names?(_leaf, _mock), do: false
+  defp mentions_mock?(mock, mock), do: true
+
+  defp mentions_mock?([head | tail], mock),
+    do: mentions_mock?(head, mock) or mentions_mock?(tail, mock)
+
+  defp mentions_mock?(tuple, mock) when is_tuple(tuple),
+    do: mentions_mock?(Tuple.to_list(tuple), mock)
+
+  defp mentions_mock?(%{} = map, mock), do: mentions_mock?(Map.values(map), mock)
+  defp mentions_mock?(_leaf, _mock), do: false
 
   # Returns the `defmock` and `put_env` calls in `test_helper.exs`, which does not run on a node.
-  defp of_helper do
+  defp test_helper_calls do
     with nil <- Pause.get({__MODULE__, :helper}) do
       files = Enum.flat_map(["", "apps/*/"], &Path.wildcard(&1 <> "test/test_helper.exs"))
       tap(Enum.flat_map(files, &mock_lines/1), &Pause.put({__MODULE__, :helper}, &1))
@@ -128,7 +134,7 @@ defmodule Netsplit.Race.Stubs do
     original.(name)
   rescue
     error in RuntimeError ->
-      setup = shared().setup
+      setup = shared_state().setup
 
       with true <-
              Outside.unstubbed?(error) and setup not in [nil | Process.get(:"$callers", [])],

@@ -30,7 +30,7 @@ defmodule Netsplit.Race.Uses do
   defmacro marked(code) do
     case Actions.Source.action(code) do
       {resource, name} -> Actions.Source.map_loads(code, &marked(&1, {resource, name, 1}, 0))
-      nil -> mark(code, __CALLER__)
+      nil -> wrap_arguments(code, __CALLER__)
     end
   end
 
@@ -39,13 +39,15 @@ defmodule Netsplit.Race.Uses do
     quote do: Netsplit.Race.Uses.loading(unquote(mfa), unquote(index), fn -> unquote(code) end)
   end
 
-  defp mark({:__block__, meta, [_ | _] = forms}, env),
-    do: {:__block__, meta, List.update_at(forms, -1, &mark(&1, env))}
+  defp wrap_arguments({:__block__, meta, [_ | _] = forms}, env),
+    do: {:__block__, meta, List.update_at(forms, -1, &wrap_arguments(&1, env))}
 
-  defp mark({:with, meta, [{:<-, at, [pattern, check]}, [do: write]]}, env),
-    do: {:with, meta, [{:<-, at, [pattern, mark(check, env)]}, [do: mark(write, env)]]}
+  defp wrap_arguments({:with, meta, [{:<-, at, [pattern, check]}, [do: write]]}, env),
+    do:
+      {:with, meta,
+       [{:<-, at, [pattern, wrap_arguments(check, env)]}, [do: wrap_arguments(write, env)]]}
 
-  defp mark({{:., _, [name, function]} = callee, meta, arguments} = call, env) do
+  defp wrap_arguments({{:., _, [name, function]} = callee, meta, arguments} = call, env) do
     module = Macro.expand(name, env)
     arity = length(arguments)
 
@@ -58,7 +60,7 @@ defmodule Netsplit.Race.Uses do
     end
   end
 
-  defp mark(code, _env), do: code
+  defp wrap_arguments(code, _env), do: code
 
   defp reloaded({name, _, context} = variable) when is_atom(name) and is_atom(context),
     do: quote(do: Netsplit.Race.Retry.reloaded(unquote(variable)))
@@ -72,7 +74,7 @@ defmodule Netsplit.Race.Uses do
   def add(step) do
     with {function, index} <- Process.get(__MODULE__) || loading_for_caller(),
          :read <- step.effect,
-         [_ | _] = uses <- remembered({function, index}, fn -> of(function, index) end) do
+         [_ | _] = uses <- memoize({function, index}, fn -> find_uses(function, index) end) do
       Map.merge(step, %{uses: uses, argument: index})
     else
       _ -> step
@@ -89,39 +91,44 @@ defmodule Netsplit.Race.Uses do
     end)
   end
 
-  defp remembered(key, compute), do: Pause.once({__MODULE__, key}, compute)
+  defp memoize(key, compute), do: Pause.once({__MODULE__, key}, compute)
 
   # Returns the uses in source order. The function head is the fallback for uses that are not
   # found.
-  @spec of(mfa, non_neg_integer) :: [use]
-  defp of(function, index), do: of_action(function, @depth) || of_function(function, index)
+  @spec find_uses(mfa, non_neg_integer) :: [use]
+  defp find_uses(function, index),
+    do: action_uses(function, @depth) || function_uses(function, index)
 
-  defp of_action({module, name, _arity}, depth) do
-    with {_, _} = action <- Actions.behind(module, name) do
+  defp action_uses({module, name, _arity}, depth) do
+    with {_, _} = action <- Actions.for_function(module, name) do
       action
       |> Actions.Places.readers()
-      |> Enum.flat_map(&of_reader(&1, depth))
+      |> Enum.flat_map(&reader_uses(&1, depth))
       |> Enum.uniq_by(& &1.field)
     end
   end
 
   # Keep only uses of fields: every Ash change passes the whole changeset on.
-  defp of_reader({{_, _, _} = function, outer}, depth),
+  defp reader_uses({{_, _, _} = function, outer}, depth),
     do:
-      for(use <- inside(function, [0], depth), use.field, do: %{use | stack: use.stack ++ outer})
+      for(
+        use <- uses_in_body(function, [0], depth),
+        use.field,
+        do: %{use | stack: use.stack ++ outer}
+      )
 
-  defp of_reader({field, stack}, _depth), do: [%{field: field, stack: stack}]
+  defp reader_uses({field, stack}, _depth), do: [%{field: field, stack: stack}]
 
-  defp of_function(function, index) do
+  defp function_uses(function, index) do
     head =
       for {meta, _, _, _} <- Enum.take(clauses(function), 1),
           do: %{field: nil, stack: [frame(function, meta[:line])]}
 
-    Enum.uniq_by(inside(function, [index], @depth) ++ head, & &1.field)
+    Enum.uniq_by(uses_in_body(function, [index], @depth) ++ head, & &1.field)
   end
 
   defp clauses({module, name, arity}),
-    do: Map.get(remembered(module, fn -> definitions(module) end), {name, arity}, [])
+    do: Map.get(memoize(module, fn -> definitions(module) end), {name, arity}, [])
 
   defp definitions(module) do
     with true <- own?(module),
@@ -140,10 +147,10 @@ defmodule Netsplit.Race.Uses do
     %{path: path, line: line || 1, function: Exception.format_mfa(module, name, arity), own: true}
   end
 
-  defp inside(_function, _indexes, 0), do: []
+  defp uses_in_body(_function, _indexes, 0), do: []
 
-  defp inside(function, indexes, depth) do
-    remembered({function, indexes, depth}, fn ->
+  defp uses_in_body(function, indexes, depth) do
+    memoize({function, indexes, depth}, fn ->
       function
       |> clauses()
       |> Enum.flat_map(fn {meta, patterns, guards, body} ->
@@ -171,7 +178,9 @@ defmodule Netsplit.Race.Uses do
     |> Macro.prewalker()
     |> Enum.reduce(state, fn
       {:%{}, meta, pairs}, state ->
-        for {key, _} when is_atom(key) <- pairs, reduce: state, do: (acc -> used(acc, key, meta))
+        for {key, _} when is_atom(key) <- pairs,
+            reduce: state,
+            do: (acc -> add_use(acc, key, meta))
 
       form, state ->
         %{state | variables: List.wrap(variable(form)) ++ state.variables}
@@ -206,7 +215,7 @@ defmodule Netsplit.Race.Uses do
 
   defp walk({{:., _, [value, field]}, meta, []}, state) when not is_atom(value) do
     state = walk(value, state)
-    if derived?(value, state), do: used(state, field, meta), else: state
+    if derived?(value, state), do: add_use(state, field, meta), else: state
   end
 
   # The first parameter of an Ash hook is the changeset that the hook was added to.
@@ -247,24 +256,26 @@ defmodule Netsplit.Race.Uses do
         state
 
       clauses(function) != [] ->
-        uses = of_action(function, state.depth - 1) || inside(function, indexes, state.depth - 1)
+        uses =
+          action_uses(function, state.depth - 1) ||
+            uses_in_body(function, indexes, state.depth - 1)
 
         for use <- uses, reduce: state do
-          state -> used(state, use.field, meta, use.stack)
+          state -> add_use(state, use.field, meta, use.stack)
         end
 
       name in @getters and Enum.any?(arguments, &is_atom/1) ->
-        used(state, Enum.find(arguments, &is_atom/1), meta)
+        add_use(state, Enum.find(arguments, &is_atom/1), meta)
 
       module == :erlang or name == :preload ->
         state
 
       true ->
-        used(state, nil, meta)
+        add_use(state, nil, meta)
     end
   end
 
-  defp used(state, field, meta, inner \\ []) do
+  defp add_use(state, field, meta, inner \\ []) do
     line = if meta[:line] in [nil, 0], do: state.line, else: meta[:line]
     use = %{field: field, stack: inner ++ [frame(state.function, line)]}
     %{state | uses: [use | state.uses]}

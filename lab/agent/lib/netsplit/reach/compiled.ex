@@ -75,47 +75,50 @@ defmodule Netsplit.Reach.Compiled do
     {modules, atoms} =
       Enum.split_with(for({:atom, atom} <- references, do: inspect(atom)), &module?/1)
 
-    implied = Enum.flat_map(calls, &implied/1)
+    implied = Enum.flat_map(calls, &implied_callbacks/1)
     dynamic = for({:dynamic, f, arity} <- references, do: {f, arity}) ++ implied
     names? = modules != [] or List.keymember?(calls, Application, 0)
 
     %{
-      name: plain(name),
+      name: strip_macro_prefix(name),
       arities: for({^name, arity} <- exports, do: arity),
       calls: for({m, f} <- calls, do: [inspect(m), Atom.to_string(f)]),
-      locals: for({:local, f} <- references, do: plain(f)),
+      locals: for({:local, f} <- references, do: strip_macro_prefix(f)),
       mentions: modules ++ for({:text, text} <- references, do: text),
       atoms: if(names?, do: atoms, else: []),
       applies: for({:apply, m} <- references, do: inspect(m)),
       dynamic: for({f, arity} <- dynamic, uniq: true, do: %{name: f, arity: arity}),
-      isAmbient: Enum.any?(calls, &ambient?/1)
+      isAmbient: Enum.any?(calls, &global_effect?/1)
     }
   end
 
-  defp ambient?({:telemetry, name}), do: name in [:attach, :attach_many]
-  defp ambient?({module, _name}), do: module == Ecto.Migration
+  defp global_effect?({:telemetry, name}), do: name in [:attach, :attach_many]
+  defp global_effect?({module, _name}), do: module == Ecto.Migration
 
-  defp plain(name), do: String.replace_prefix(Atom.to_string(name), "MACRO-", "")
+  defp strip_macro_prefix(name), do: String.replace_prefix(Atom.to_string(name), "MACRO-", "")
   defp module?(text), do: match?(<<first, _::binary>> when first in ?A..?Z, text)
 
-  defp implied({Ecto.Changeset, f}) when f in [:cast_assoc, :cast_embed], do: [{:changeset, nil}]
+  defp implied_callbacks({Ecto.Changeset, f}) when f in [:cast_assoc, :cast_embed],
+    do: [{:changeset, nil}]
 
-  defp implied({Phoenix.PubSub, f}),
+  defp implied_callbacks({Phoenix.PubSub, f}),
     do: if(Atom.to_string(f) =~ "broadcast", do: [{:handle_info, 2}], else: [])
 
-  defp implied(call), do: List.wrap(@handlers[call])
+  defp implied_callbacks(call), do: List.wrap(@handlers[call])
 
   defp walk({:call, _, {:remote, _, {:atom, _, :erlang}, {:atom, _, f}}, [m, name, rest]}, acc)
        when f in [:apply, :make_fun],
-       do: remote(m, name, nil, walk(rest, acc))
+       do: add_remote_call(m, name, nil, walk(rest, acc))
 
   # `module.function` without parentheses, which is mostly the field of a map.
   defp walk({:call, _, {:remote, _, _, {:atom, _, :no_parens_remote}}, [m, f]}, acc),
-    do: remote(m, f, 0, acc)
+    do: add_remote_call(m, f, 0, acc)
 
-  defp walk({:call, _, {:remote, _, m, f}, xs}, acc), do: remote(m, f, length(xs), walk(xs, acc))
+  defp walk({:call, _, {:remote, _, m, f}, xs}, acc),
+    do: add_remote_call(m, f, length(xs), walk(xs, acc))
+
   defp walk({:call, _, {:atom, _, f}, xs}, acc), do: walk(xs, [{:local, f} | acc])
-  defp walk({:fun, _, {:function, m, f, _arity}}, acc), do: remote(m, f, nil, acc)
+  defp walk({:fun, _, {:function, m, f, _arity}}, acc), do: add_remote_call(m, f, nil, acc)
   defp walk({:fun, _, {:function, f, _arity}}, acc), do: [{:local, f} | acc]
 
   defp walk({:op, _, :!, to, message}, acc),
@@ -149,8 +152,8 @@ defmodule Netsplit.Reach.Compiled do
   defp structs([head | tail], acc), do: structs(tail, structs(head, acc))
   defp structs(_leaf, acc), do: acc
 
-  defp remote({:atom, _, m}, {:atom, _, f}, _arity, acc), do: [{:call, m, f} | acc]
-  defp remote({:atom, _, m}, f, _arity, acc), do: walk(f, [{:apply, m} | acc])
-  defp remote(m, {:atom, _, f}, arity, acc), do: walk(m, [{:dynamic, f, arity} | acc])
-  defp remote(m, f, _arity, acc), do: walk([m, f], [{:dynamic, nil, nil} | acc])
+  defp add_remote_call({:atom, _, m}, {:atom, _, f}, _arity, acc), do: [{:call, m, f} | acc]
+  defp add_remote_call({:atom, _, m}, f, _arity, acc), do: walk(f, [{:apply, m} | acc])
+  defp add_remote_call(m, {:atom, _, f}, arity, acc), do: walk(m, [{:dynamic, f, arity} | acc])
+  defp add_remote_call(m, f, _arity, acc), do: walk([m, f], [{:dynamic, nil, nil} | acc])
 end

@@ -7,11 +7,11 @@ defmodule Netsplit.Reach.Written do
 
   @public ~w(def defmacro defguard defdelegate)a
   @private ~w(defp defmacrop defguardp)a
-  @prose ~w(doc moduledoc typedoc spec type typep opaque callback macrocallback impl dialyzer)a
+  @ignored_attributes ~w(doc moduledoc typedoc spec type typep opaque callback macrocallback impl dialyzer)a
   @requests ~w(get post put patch delete head options live live_redirect follow_redirect dispatch)a
   # Browser tests can follow links to any route.
-  @browsing ~w(visit feature)a
-  @forms ~w(submit_form follow_trigger_action)a
+  @browser_functions ~w(visit feature)a
+  @form_functions ~w(submit_form follow_trigger_action)a
 
   @spec read(String.t()) :: map
   def read(text) do
@@ -37,13 +37,13 @@ defmodule Netsplit.Reach.Written do
   defp units({kind, _, [{:__aliases__, _, _} = name, [do: body]]}, outer, _group)
        when kind in [:defmodule, :defprotocol] do
     module =
-      String.trim_leading("#{outer}.#{String.replace(written(name), "__MODULE__.", "")}", ".")
+      String.trim_leading("#{outer}.#{String.replace(module_text(name), "__MODULE__.", "")}", ".")
 
     [unit(module, "", :body, kind) | units(body, module, nil)]
   end
 
   defp units({:defimpl, _, [protocol | _]} = form, outer, _group),
-    do: [unit("#{outer}(#{written(protocol)})", "", :body, form)]
+    do: [unit("#{outer}(#{module_text(protocol)})", "", :body, form)]
 
   defp units({:describe, _, [name, [do: body]]}, module, _group), do: units(body, module, name)
 
@@ -61,7 +61,7 @@ defmodule Netsplit.Reach.Written do
     end
   end
 
-  defp units({:@, _, [{name, _, _}]}, _module, _group) when name in @prose, do: []
+  defp units({:@, _, [{name, _, _}]}, _module, _group) when name in @ignored_attributes, do: []
 
   defp units({:@, _, [{name, _, [value]}]}, module, _group) when is_atom(name),
     do: [unit(module, "@#{name}", :attribute, value)]
@@ -93,24 +93,24 @@ defmodule Netsplit.Reach.Written do
     Base.encode64(:erlang.md5(:erlang.term_to_binary(plain)), padding: false)
   end
 
-  defp written({:__aliases__, _, parts}), do: Enum.map_join(parts, ".", &written/1)
-  defp written({:__MODULE__, _, _}), do: "__MODULE__"
-  defp written({:unquote, _, [module]}), do: written(module)
-  defp written(atom) when is_atom(atom), do: Atom.to_string(atom)
-  defp written(_computed), do: "?"
+  defp module_text({:__aliases__, _, parts}), do: Enum.map_join(parts, ".", &module_text/1)
+  defp module_text({:__MODULE__, _, _}), do: "__MODULE__"
+  defp module_text({:unquote, _, [module]}), do: module_text(module)
+  defp module_text(atom) when is_atom(atom), do: Atom.to_string(atom)
+  defp module_text(_computed), do: "?"
 
   defp references({:alias, _, [{{:., _, [base, :{}]}, _, members} | _]}, acc),
-    do: Enum.map(members, &aliased("#{written(base)}.#{written(&1)}", nil)) ++ acc
+    do: Enum.map(members, &alias_entry("#{module_text(base)}.#{module_text(&1)}", nil)) ++ acc
 
   defp references({kind, _, [module | rest]}, acc) when kind in [:alias, :require] do
-    as = for [_ | _] = options <- rest, {:as, name} <- options, do: written(name)
-    [aliased(written(module), List.first(as)) | acc]
+    as = for [_ | _] = options <- rest, {:as, name} <- options, do: module_text(name)
+    [alias_entry(module_text(module), List.first(as)) | acc]
   end
 
-  defp references({:import, _, [module | _]}, acc), do: [{:import, written(module)} | acc]
+  defp references({:import, _, [module | _]}, acc), do: [{:import, module_text(module)} | acc]
 
   defp references({:use, _, [module | options]}, acc),
-    do: references(options, [{:call, written(module), :__using__} | acc])
+    do: references(options, [{:call, module_text(module), :__using__} | acc])
 
   defp references({:@, _, [{name, _, context}]}, acc) when is_atom(name) and is_atom(context),
     do: [{:local, "@#{name}"} | acc]
@@ -122,14 +122,16 @@ defmodule Netsplit.Reach.Written do
     do: references([value, {name, at, []}], acc)
 
   defp references({:apply, _, [module, name, arguments]}, acc) do
-    dynamic = if written(module) == "?", do: [{:dynamic, if(is_atom(name), do: name)}], else: []
+    dynamic =
+      if module_text(module) == "?", do: [{:dynamic, if(is_atom(name), do: name)}], else: []
+
     references([module, name, arguments], dynamic ++ acc)
   end
 
-  defp references({:__aliases__, _, _} = module, acc), do: [{:mention, written(module)} | acc]
+  defp references({:__aliases__, _, _} = module, acc), do: [{:mention, module_text(module)} | acc]
 
   defp references({{:., _, [receiver, name]}, at, arguments}, acc) when is_atom(name) do
-    module = written(receiver)
+    module = module_text(receiver)
     http? = String.ends_with?(module, "Test") or Enum.any?(arguments, &url?/1)
     acc = references(arguments, if(http?, do: requests(name, arguments), else: []) ++ acc)
 
@@ -151,7 +153,7 @@ defmodule Netsplit.Reach.Written do
   defp references(atom, acc) when is_atom(atom), do: [{:atom, atom} | acc]
   defp references(_literal, acc), do: acc
 
-  defp aliased(full, short), do: {:alias, short || List.last(String.split(full, ".")), full}
+  defp alias_entry(full, short), do: {:alias, short || List.last(String.split(full, ".")), full}
 
   # Returns `{:request, path, certain?}` entries. A nil path matches any route. A path passed to
   # an unknown helper is an uncertain request.
@@ -159,8 +161,8 @@ defmodule Netsplit.Reach.Written do
     paths = Enum.flat_map(arguments, &path/1)
 
     cond do
-      name in @browsing or Enum.any?(arguments, &url?/1) -> [{:request, nil, true}]
-      name in @forms -> [{:request, :form, true}]
+      name in @browser_functions or Enum.any?(arguments, &url?/1) -> [{:request, nil, true}]
+      name in @form_functions -> [{:request, :form, true}]
       name in @requests and paths == [] -> [{:request, nil, true}]
       name in @requests -> for path <- paths, do: {:request, path, true}
       paths == [] or not helper?(Atom.to_string(name)) -> []

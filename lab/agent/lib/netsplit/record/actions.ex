@@ -11,22 +11,22 @@ defmodule Netsplit.Record.Actions do
   alias Netsplit.Replay.Built
 
   # Process dictionary key for the outermost running action, or `:fixture`.
-  @inside :netsplit_action
-  @recipes :netsplit_recipes
-  @subjects [Ash.Changeset, Ash.ActionInput, Ash.Query]
-  @most_recipes 100
+  @current_action_key :netsplit_action
+  @recipes_key :netsplit_recipes
+  @subject_structs [Ash.Changeset, Ash.ActionInput, Ash.Query]
+  @max_recipes 100
 
   @spec install() :: :ok
   def install do
     # Disable async, as Ash advises for tests. An action with a timeout would otherwise write in a
     # Task.
     Application.put_env(:ash, :disable_async?, true)
-    Actions.install(__MODULE__, [Ash, Ash.Seed, Ash.Generator | @subjects])
+    Actions.install(__MODULE__, [Ash, Ash.Seed, Ash.Generator | @subject_structs])
   end
 
   @doc "The outermost action that this process runs, or `:fixture` in a generator or a seed."
   @spec current() :: Actions.t() | :fixture | nil
-  def current, do: Process.get(@inside)
+  def current, do: Process.get(@current_action_key)
 
   @spec around(Actions.role(), Actions.call(), function) :: term
   def around(:edits, {_, _, args} = call, body) do
@@ -34,43 +34,46 @@ defmodule Netsplit.Record.Actions do
   end
 
   def around(:seeds, {_, _, args}, body),
-    do: inside(:fixture, fn -> Calls.suspended(fn -> apply(body, args) end) end)
+    do:
+      with_current_action(:fixture, fn -> Calls.without_new_calls(fn -> apply(body, args) end) end)
 
   def around(role, {_, _, args} = call, body) do
     action = Actions.of(call)
     recipe = if action && !current(), do: recipe(call)
-    run = fn -> apply(body, if(role == :runs, do: in_this_process(args), else: args)) end
+    run = fn -> apply(body, if(role == :runs, do: without_concurrency(args), else: args)) end
 
     case {recipe, role} do
       _ when action == nil ->
         apply(body, args)
 
       {nil, _} ->
-        inside(action, fn -> Calls.suspended(fn -> Calls.follow(action, [], run) end) end)
+        with_current_action(action, fn ->
+          Calls.without_new_calls(fn -> Calls.follow(action, [], run) end)
+        end)
 
       {_, :builds} ->
-        inside(action, fn -> build(action, recipe, run) end)
+        with_current_action(action, fn -> build(action, recipe, run) end)
 
       {_, :runs} ->
-        inside(action, fn -> run(action, recipe, run) end)
+        with_current_action(action, fn -> run(action, recipe, run) end)
     end
   end
 
-  defp inside(what, fun) do
+  defp with_current_action(what, fun) do
     if current() do
       fun.()
     else
       try do
-        Process.put(@inside, what)
+        Process.put(@current_action_key, what)
         fun.()
       after
-        Process.delete(@inside)
+        Process.delete(@current_action_key)
       end
     end
   end
 
   # Removes `:max_concurrency`, which would run a bulk action's batches in Tasks.
-  defp in_this_process(args) do
+  defp without_concurrency(args) do
     List.update_at(args, -1, fn last ->
       if Keyword.keyword?(last), do: Keyword.delete(last, :max_concurrency), else: last
     end)
@@ -79,7 +82,7 @@ defmodule Netsplit.Record.Actions do
   defp edit({_, _, args} = call, body) do
     recipe = recipe(call)
     result = apply(body, args)
-    if recipe && result !== hd(args), do: remember(result, recipe)
+    if recipe && result !== hd(args), do: store_recipe(result, recipe)
     result
   end
 
@@ -96,10 +99,10 @@ defmodule Netsplit.Record.Actions do
 
         # A form never runs an invalid changeset, so the call ends here, as an error.
         if match?(%{valid?: false}, result) and submitting?() do
-          remember(result, {built, nil})
+          store_recipe(result, {built, nil})
           {:error, result}
         else
-          remember(result, {built, Calls.hand_over()})
+          store_recipe(result, {built, Calls.hand_over()})
           {:ok, result}
         end
       end)
@@ -123,17 +126,17 @@ defmodule Netsplit.Record.Actions do
   @doc """
   Returns the calls that built a changeset, input or query in this process, or else the term.
   """
-  @spec built(term) :: term
-  def built(term), do: elem(recalled(term) || {term, nil}, 0)
+  @spec recipe_or_term(term) :: term
+  def recipe_or_term(term), do: elem(lookup_recipe(term) || {term, nil}, 0)
 
   # Nil if the changeset was built in another process, or changed other than through Ash.
   defp recipe({module, name, [subject | rest]}) do
-    with {first, begun} <- recalled(subject),
-         do: {plain(%Built{module: module, function: name, arguments: [first | rest]}), begun}
+    with {first, begun} <- lookup_recipe(subject),
+         do: {simplify(%Built{module: module, function: name, arguments: [first | rest]}), begun}
   end
 
-  defp recalled(%struct{} = subject) when struct in @subjects do
-    case List.keyfind(Map.get(Process.get(@recipes, %{}), struct, []), subject, 0) do
+  defp lookup_recipe(%struct{} = subject) when struct in @subject_structs do
+    case List.keyfind(Map.get(Process.get(@recipes_key, %{}), struct, []), subject, 0) do
       {_, recipe} -> recipe
       # A query without a recipe can be used as is, since it contains no data read from the
       # database.
@@ -141,34 +144,36 @@ defmodule Netsplit.Record.Actions do
     end
   end
 
-  defp recalled(other), do: {other, nil}
+  defp lookup_recipe(other), do: {other, nil}
 
-  defp remember(%struct{} = subject, recipe) when struct in @subjects do
-    recipes = Process.get(@recipes, %{})
-    latest = Enum.take([{subject, recipe} | Map.get(recipes, struct, [])], @most_recipes)
-    Process.put(@recipes, Map.put(recipes, struct, latest))
+  defp store_recipe(%struct{} = subject, recipe) when struct in @subject_structs do
+    recipes = Process.get(@recipes_key, %{})
+    latest = Enum.take([{subject, recipe} | Map.get(recipes, struct, [])], @max_recipes)
+    Process.put(@recipes_key, Map.put(recipes, struct, latest))
   end
 
-  defp remember(_result, _recipe), do: nil
+  defp store_recipe(_result, _recipe), do: nil
 
   # Removes redundant arguments added by code interfaces and forms, to keep race files readable.
-  defp plain(%Built{module: module, function: name, arguments: [first | rest]} = built) do
+  defp simplify(%Built{module: module, function: name, arguments: [first | rest]} = built) do
     cond do
       Actions.role(module, name) == :edits ->
         built
 
       match?(%Built{function: :new, arguments: [_]}, first) and module != Ash ->
-        plain(%{built | arguments: first.arguments ++ rest})
+        simplify(%{built | arguments: first.arguments ++ rest})
 
       List.last(rest) in [[], %{}] and function_exported?(module, name, length(rest)) ->
-        plain(%{built | arguments: [first | Enum.drop(rest, -1)]})
+        simplify(%{built | arguments: [first | Enum.drop(rest, -1)]})
 
       Keyword.keyword?(List.last(rest)) ->
         options =
-          for option <- List.last(rest), not default?(built, option), do: short(option, rest)
+          for option <- List.last(rest),
+              not default?(built, option),
+              do: shorten_option(option, rest)
 
         shorter = %{built | arguments: [first | List.replace_at(rest, -1, options)]}
-        if shorter === built, do: built, else: plain(shorter)
+        if shorter === built, do: built, else: simplify(shorter)
 
       true ->
         built
@@ -176,10 +181,14 @@ defmodule Netsplit.Record.Actions do
   end
 
   # A form lists all its parameters in `:skip_unknown_inputs`. Abbreviate that to `[:*]`.
-  defp short({:skip_unknown_inputs, [_ | _] = keys} = option, [_action, %{} = params, _options]),
-    do: if(Map.keys(params) -- keys == [], do: {:skip_unknown_inputs, [:*]}, else: option)
+  defp shorten_option({:skip_unknown_inputs, [_ | _] = keys} = option, [
+         _action,
+         %{} = params,
+         _options
+       ]),
+       do: if(Map.keys(params) -- keys == [], do: {:skip_unknown_inputs, [:*]}, else: option)
 
-  defp short(option, _arguments), do: option
+  defp shorten_option(option, _arguments), do: option
 
   defp default?(_built, {:private_arguments, value}), do: value == %{}
 

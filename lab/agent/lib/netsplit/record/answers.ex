@@ -11,7 +11,7 @@ defmodule Netsplit.Record.Answers do
 
   # Limits the results per call and mock function: a mocked clock may be called thousands of
   # times.
-  @most 50
+  @max_per_call 50
 
   @spec init() :: :ok
   def init do
@@ -36,34 +36,34 @@ defmodule Netsplit.Record.Answers do
   Marks the call as logged, so that its tasks keep recording results for it. Returns their effects
   so far.
   """
-  @spec logged(pos_integer) :: [map]
-  def logged(id) do
+  @spec mark_logged(pos_integer) :: [map]
+  def mark_logged(id) do
     :ets.update_element(__MODULE__, self(), {3, [id, Requests.get(:id)]})
     for {_, moments} <- :ets.lookup(__MODULE__, {:effects, id}), moment <- moments, do: moment
   end
 
   @doc "Notes an effect of a process that works for a call."
-  @spec effect(map) :: :ok
-  def effect(moment) do
-    for id <- calls() do
+  @spec note_effect(map) :: :ok
+  def note_effect(moment) do
+    for id <- current_call_ids() do
       earlier = for {_, moments} <- :ets.lookup(__MODULE__, {:effects, id}), m <- moments, do: m
-      :ets.insert(__MODULE__, {{:effects, id}, Enum.take([moment | earlier], @most)})
+      :ets.insert(__MODULE__, {{:effects, id}, Enum.take([moment | earlier], @max_per_call)})
     end
 
     :ok
   end
 
   @doc "Whether this process runs a call, or works for one."
-  @spec asked?() :: boolean
-  def asked?, do: calls() != []
+  @spec in_call?() :: boolean
+  def in_call?, do: current_call_ids() != []
 
-  defp calls do
+  defp current_call_ids do
     case :ets.lookup(__MODULE__, self()) do
       [{_, open, _}] ->
         Enum.filter(open, & &1)
 
       [] ->
-        for {pid, open, logged} <- served(),
+        for {pid, open, logged} <- owner_entries(),
             Process.alive?(pid),
             id <- open ++ logged,
             id,
@@ -74,7 +74,7 @@ defmodule Netsplit.Record.Answers do
 
   # Returns the entries of the processes that this one works for. A server has no `$callers`, so
   # all entries match: it can only use a mock if it was allowed to, or if its test runs alone.
-  defp served do
+  defp owner_entries do
     callers = Enum.flat_map(Process.get(:"$callers", []), &:ets.lookup(__MODULE__, &1))
 
     if callers == [] and Process.get(:"$initial_call") != nil,
@@ -84,8 +84,8 @@ defmodule Netsplit.Record.Answers do
 
   @spec add(Outside.crossing(), Outside.outcome()) :: :ok
   def add(%{key: key, arguments: arguments}, outcome) do
-    for id <- calls(),
-        :ets.update_counter(__MODULE__, {id, key}, 1, {{id, key}, 0}) <= @most,
+    for id <- current_call_ids(),
+        :ets.update_counter(__MODULE__, {id, key}, 1, {{id, key}, 0}) <= @max_per_call,
         Arguments.portable?([key, outcome]) do
       term = :erlang.term_to_binary({key, :erlang.phash2(arguments), outcome})
       stub = Map.merge(stub(key, outcome), %{arguments: Enum.map(arguments, &pattern/1)})

@@ -19,7 +19,7 @@ defmodule Netsplit.Record.Arguments do
   """
   @spec detach(list, module) :: list
   def detach(args, repo),
-    do: args |> Enum.map(&Actions.built/1) |> Replay.map_structs(&row(&1, repo))
+    do: args |> Enum.map(&Actions.recipe_or_term/1) |> Replay.map_structs(&row(&1, repo))
 
   defp row(%schema{__meta__: %{state: :loaded, prefix: prefix}} = struct, repo) do
     key = for field <- schema.__schema__(:primary_key), do: {field, Map.fetch!(struct, field)}
@@ -28,7 +28,8 @@ defmodule Netsplit.Record.Arguments do
     row = %Row{repo: repo, schema: schema, key: key, options: options}
     quiet = [log: false, telemetry_event: nil]
 
-    case key != [] && (Records.reload(struct, key) || repo.get_by(schema, key, options ++ quiet)) do
+    case key != [] &&
+           (Records.reload_plan(struct, key) || repo.get_by(schema, key, options ++ quiet)) do
       {ash, kept} ->
         %{row | ash: ash, kept: kept}
 
@@ -115,13 +116,13 @@ defmodule Netsplit.Record.Arguments do
     _, _ -> nil
   end
 
-  defp code(%Row{} = row) do
-    if row.kept == [], do: load(row), else: "%{#{load(row)} | #{pairs(row.kept)}}"
+  defp to_source(%Row{} = row) do
+    if row.kept == [], do: load_source(row), else: "%{#{load_source(row)} | #{pairs(row.kept)}}"
   end
 
-  defp code(%Built{} = built), do: Source.pipeline(built, &code/1)
+  defp to_source(%Built{} = built), do: Source.pipeline(built, &to_source/1)
 
-  defp code(%struct{calendar: Calendar.ISO, year: year} = value)
+  defp to_source(%struct{calendar: Calendar.ISO, year: year} = value)
        when struct in [Date, NaiveDateTime, DateTime] and year in 0..9999 do
     case value do
       %Date{} -> "\0date #{value}\0"
@@ -131,55 +132,58 @@ defmodule Netsplit.Record.Arguments do
     end
   end
 
-  defp code(%Date.Range{first: first, last: last, step: step}),
+  defp to_source(%Date.Range{first: first, last: last, step: step}),
     do: "Date.range(#{items([first, last, step])})"
 
-  defp code(%struct{} = value) when struct in [Time, Regex, Range], do: inspect(value)
-  defp code(%MapSet{} = set), do: "MapSet.new(#{code(MapSet.to_list(set))})"
+  defp to_source(%struct{} = value) when struct in [Time, Regex, Range], do: inspect(value)
+  defp to_source(%MapSet{} = set), do: "MapSet.new(#{to_source(MapSet.to_list(set))})"
 
-  defp code(%struct{} = value) do
+  defp to_source(%struct{} = value) do
     default = struct.__struct__()
     fields = Enum.reject(Map.to_list(value), fn {k, v} -> Map.fetch(default, k) == {:ok, v} end)
     text = "%#{inspect(struct)}{#{pairs(Keyword.delete(fields, :__meta__))}}"
     if fields[:__meta__], do: "Ecto.put_meta(#{text}, state: :loaded)", else: text
   end
 
-  defp code(%{} = map), do: "%{#{pairs(Map.to_list(map))}}"
-  defp code(tuple) when is_tuple(tuple), do: "{#{items(Tuple.to_list(tuple))}}"
+  defp to_source(%{} = map), do: "%{#{pairs(Map.to_list(map))}}"
+  defp to_source(tuple) when is_tuple(tuple), do: "{#{items(Tuple.to_list(tuple))}}"
 
-  defp code(list) when length(list) >= 0,
+  defp to_source(list) when length(list) >= 0,
     do: "[#{if Keyword.keyword?(list), do: pairs(list), else: items(list)}]"
 
-  defp code(fun) when is_function(fun) do
+  defp to_source(fun) when is_function(fun) do
     if Function.info(fun, :type) == {:type, :external}, do: inspect(fun), else: throw(:no_source)
   end
 
   # Dates and times also occur as strings, in form and request parameters.
-  defp code(<<date::binary-10, _::binary>> = text) when byte_size(text) < 28 do
+  defp to_source(<<date::binary-10, _::binary>> = text) when byte_size(text) < 28 do
     valid? = text =~ @time and match?({:ok, _}, Date.from_iso8601(date))
     if valid?, do: "\0text #{text}\0", else: inspect(text, @inspect)
   end
 
-  defp code(term) when is_atom(term) or is_number(term) or is_bitstring(term),
+  defp to_source(term) when is_atom(term) or is_number(term) or is_bitstring(term),
     do: inspect(term, @inspect)
 
-  defp code(_), do: throw(:no_source)
+  defp to_source(_), do: throw(:no_source)
 
-  defp load(%Row{ash: nil} = row) do
+  defp load_source(%Row{ash: nil} = row) do
     options = if row.options == [], do: "", else: ", " <> pairs(row.options)
-    "#{inspect(row.repo)}.get_by!(#{inspect(row.schema)}, #{code(row.key)}#{options})"
+    "#{inspect(row.repo)}.get_by!(#{inspect(row.schema)}, #{to_source(row.key)}#{options})"
   end
 
-  defp load(%Row{} = row) do
+  defp load_source(%Row{} = row) do
     id = with [{_, value}] <- row.key, do: value
-    "Ash.get!(#{inspect(row.schema)}, #{code(id)}, #{pairs(row.ash)})"
+    "Ash.get!(#{inspect(row.schema)}, #{to_source(id)}, #{pairs(row.ash)})"
   end
 
-  defp items(list), do: Enum.map_join(list, ", ", &code/1)
+  defp items(list), do: Enum.map_join(list, ", ", &to_source/1)
 
   defp pairs(list) do
     if Keyword.keyword?(list),
-      do: Enum.map_join(list, ", ", fn {k, v} -> "#{Macro.inspect_atom(:key, k)} #{code(v)}" end),
-      else: Enum.map_join(list, ", ", fn {k, v} -> "#{code(k)} => #{code(v)}" end)
+      do:
+        Enum.map_join(list, ", ", fn {k, v} ->
+          "#{Macro.inspect_atom(:key, k)} #{to_source(v)}"
+        end),
+      else: Enum.map_join(list, ", ", fn {k, v} -> "#{to_source(k)} => #{to_source(v)}" end)
   end
 end

@@ -25,16 +25,21 @@ defmodule Netsplit.Record.Callers do
           %{module: module, exports: exports} <- recorded,
           behaviours(module) == [],
           {name, _} <- exports,
-          Modules.plain?(name),
+          Modules.ordinary_name?(name),
           uniq: true,
           do: {module, name}
 
     names = functions |> Enum.map(&elem(&1, 1)) |> Enum.uniq()
-    namers = namers(own, names ++ workers)
+    namers = mention_lookup(own, names ++ workers)
     uncalled = uncalled(own, names, namers)
     uncalled = for {module, name} <- functions, name in uncalled, do: "#{inspect(module)}.#{name}"
 
-    alone = Enum.filter(workers, &(unique?(&1) or (scheduled?(&1) and namers.(&1) -- [&1] == [])))
+    alone =
+      Enum.filter(
+        workers,
+        &(unique?(&1) or (scheduled_at_most_hourly?(&1) and namers.(&1) -- [&1] == []))
+      )
+
     %{uncalled: uncalled, alone: Enum.map(alone, &inspect/1)}
   end
 
@@ -85,9 +90,9 @@ defmodule Netsplit.Record.Callers do
     do: module.module_info(:attributes) |> Keyword.get_values(:behaviour) |> Enum.concat()
 
   # Returns a function from a name to the modules whose atom or literal tables contain it.
-  defp namers(_own, []), do: fn _name -> [] end
+  defp mention_lookup(_own, []), do: fn _name -> [] end
 
-  defp namers(own, names) do
+  defp mention_lookup(own, names) do
     pattern = names |> Enum.uniq() |> Enum.map(&Atom.to_string/1) |> :binary.compile_pattern()
 
     found =
@@ -122,16 +127,16 @@ defmodule Netsplit.Record.Callers do
       not is_list(options) -> false
       is_list(options[:states]) and :executing not in options[:states] -> false
       options[:states] == :scheduled -> false
-      true -> long?(options[:period])
+      true -> long_period?(options[:period])
     end
   end
 
-  defp long?(seconds) when is_integer(seconds), do: seconds >= 3600
-  defp long?({count, unit}) when unit in [:second, :seconds], do: long?(count)
-  defp long?({count, unit}) when unit in [:minute, :minutes], do: long?(count * 60)
-  defp long?(period), do: period != nil
+  defp long_period?(seconds) when is_integer(seconds), do: seconds >= 3600
+  defp long_period?({count, unit}) when unit in [:second, :seconds], do: long_period?(count)
+  defp long_period?({count, unit}) when unit in [:minute, :minutes], do: long_period?(count * 60)
+  defp long_period?(period), do: period != nil
 
-  defp scheduled?(worker) do
+  defp scheduled_at_most_hourly?(worker) do
     expressions = schedules(:ets.match(:ac_tab, {{:env, :_, :_}, :"$1"}), worker)
     expressions != [] and Enum.all?(expressions, &(&1 =~ @at_most_hourly))
   end

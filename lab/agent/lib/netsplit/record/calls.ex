@@ -51,7 +51,7 @@ defmodule Netsplit.Record.Calls do
         test = if not web?, do: test_process()
 
         if test,
-          do: outermost(test, {module, name}, args, body),
+          do: record_outermost(test, {module, name}, args, body),
           else: Writes.within({module, name, length(args)}, web?, fn -> apply(body, args) end)
 
       %{} = call ->
@@ -102,7 +102,7 @@ defmodule Netsplit.Record.Calls do
     module == :application_master or name == Mix.Tasks.Netsplit.Test
   end
 
-  defp outermost(test, function, args, body) do
+  defp record_outermost(test, function, args, body) do
     call = %{
       test: test,
       function: function,
@@ -112,11 +112,11 @@ defmodule Netsplit.Record.Calls do
       check: nil,
       job: Netsplit.Job.attempt(function, args),
       id: System.unique_integer([:positive]),
-      dictionary: Dictionary.own(),
+      dictionary: Dictionary.app_entries(),
       timeline: []
     }
 
-    Fakes.select({args, call.dictionary})
+    Fakes.wrap_fakes_in({args, call.dictionary})
     outer = Answers.open(call.id)
 
     Process.put(
@@ -128,12 +128,12 @@ defmodule Netsplit.Record.Calls do
       apply(body, args)
     catch
       :error, reason ->
-        with %{writers: []} = call <- Process.get(@key), do: declined(call, "raised")
+        with %{writers: []} = call <- Process.get(@key), do: log_possible_refusal(call, "raised")
         :erlang.raise(:error, reason, __STACKTRACE__)
     else
       result ->
         call = Process.get(@key)
-        returned(call, result)
+        handle_return(call, result)
         Check.note(call, result)
         result
     after
@@ -142,30 +142,43 @@ defmodule Netsplit.Record.Calls do
     end
   end
 
-  defp returned(%{handed_over: true}, _result), do: :ok
+  defp handle_return(%{handed_over: true}, _result), do: :ok
 
-  defp returned(%{writers: []} = call, result) do
+  defp handle_return(%{writers: []} = call, result) do
     reason = refusal(result)
 
     cond do
-      reason && call.repo -> finish(call, reason)
-      reason -> declined(call, reason)
-      call.repo && Outside.guarded?(elem(call.function, 0), call.timeline) -> finish(call, nil)
-      call.job && Enum.any?(timeline(call, 0), &is_map_key(&1, :table)) -> finish(call, nil)
-      result == false or match?(%{records: []}, result) -> declined(call, "false")
-      Process.get(@last_write)[:function] == call.function -> declined(call, "no write")
-      true -> :ok
+      reason && call.repo ->
+        finish(call, reason)
+
+      reason ->
+        log_possible_refusal(call, reason)
+
+      call.repo && Outside.guarded?(elem(call.function, 0), call.timeline) ->
+        finish(call, nil)
+
+      call.job && Enum.any?(timeline(call, 0), &is_map_key(&1, :table)) ->
+        finish(call, nil)
+
+      result == false or match?(%{records: []}, result) ->
+        log_possible_refusal(call, "false")
+
+      Process.get(@last_write)[:function] == call.function ->
+        log_possible_refusal(call, "no write")
+
+      true ->
+        :ok
     end
   end
 
-  defp returned(call, result) do
+  defp handle_return(call, result) do
     if call.repo, do: Process.put(@last_write, Map.take(call, [:function, :repo]))
     finish(call, refusal(result))
   end
 
   # Logs a call whose result may be a rejection or just a getter's value, but only after an
   # earlier write. If the call ran no query, that write's Repo is used.
-  defp declined(%{function: {_, name}} = call, reason) do
+  defp log_possible_refusal(%{function: {_, name}} = call, reason) do
     with %{repo: repo} <- Process.get(@last_write),
          false <- String.ends_with?(Atom.to_string(name), "?"),
          do: finish(Map.merge(call, %{repo: call.repo || repo, unsure: true}), reason)
@@ -225,7 +238,7 @@ defmodule Netsplit.Record.Calls do
   defp save(%{state: nil} = call) do
     Process.put(@key, :suspended)
     detach = &%{&1 | args: Arguments.detach(&1.args, call.repo)}
-    check = Check.before(call.function)
+    check = Check.lookup_guarding(call.function)
     %{detach.(call) | state: State.save(call.repo), check: check && detach.(check)}
   end
 
@@ -237,7 +250,7 @@ defmodule Netsplit.Record.Calls do
     reply = apply(body, args)
 
     if kind = @transactions[callback] do
-      update(&add_moment(&1, %{kind: kind}))
+      update(&add_timeline_event(&1, %{kind: kind}))
       Requests.note(%{kind: kind})
     end
 
@@ -250,11 +263,13 @@ defmodule Netsplit.Record.Calls do
           Requests.statement(sql, tables, call)
 
         nil when tables != nil or callback == :handle_execute ->
-          if tables, do: Requests.direct(Writes.outside(process_kind(), tables))
+          if tables,
+            do: Requests.note_direct_write(Writes.count_unrecorded(process_kind(), tables))
+
           Requests.statement(sql, tables, nil)
 
         _ ->
-          if tables, do: Writes.outside(process_kind(), tables)
+          if tables, do: Writes.count_unrecorded(process_kind(), tables)
       end
 
       reply
@@ -269,19 +284,19 @@ defmodule Netsplit.Record.Calls do
     Requests.note(effect)
 
     case Process.get(@key) do
-      %{} = call -> Process.put(@key, add_moment(call, effect))
-      _ -> Answers.effect(effect)
+      %{} = call -> Process.put(@key, add_timeline_event(call, effect))
+      _ -> Answers.note_effect(effect)
     end
   end
 
-  defp add_moment(call, _moment) when length(call.timeline) >= @max_statements, do: call
+  defp add_timeline_event(call, _moment) when length(call.timeline) >= @max_statements, do: call
 
-  defp add_moment(call, moment),
+  defp add_timeline_event(call, moment),
     do: %{call | timeline: [Map.put(moment, :after, call.count) | call.timeline]}
 
   @doc "How many statements of the running call have changed rows."
-  @spec writes() :: non_neg_integer
-  def writes,
+  @spec write_count() :: non_neg_integer
+  def write_count,
     do:
       with(
         %{writes: all} <- Process.get(@key),
@@ -290,8 +305,8 @@ defmodule Netsplit.Record.Calls do
       )
 
   @doc "How many statements the running call has sent."
-  @spec statements() :: non_neg_integer
-  def statements,
+  @spec statement_count() :: non_neg_integer
+  def statement_count,
     do:
       with(
         %{count: count} <- Process.get(@key),
@@ -324,7 +339,7 @@ defmodule Netsplit.Record.Calls do
   defp job_of_request(repo, call, run) do
     Requests.before_query(repo, call[:state], fn -> true end)
     Requests.statement(@job_insert, ["oban_jobs"], call)
-    Requests.apart(run)
+    Requests.outside_request(run)
   end
 
   defp process_kind do
@@ -346,7 +361,7 @@ defmodule Netsplit.Record.Calls do
   end
 
   defp add_write(%{function: {module, name}} = call, tables) do
-    write = Writes.unfinished({module, name, Arguments.arity(call.args)}, tables)
+    write = Writes.count_pending({module, name, Arguments.arity(call.args)}, tables)
     # The state is missing if a write bypassed the Repo, and it is now too late to save it.
     state = call.state || %{skipped: "unreadable-state"}
     writers = Enum.uniq(call.stack ++ call.writers)
@@ -354,12 +369,12 @@ defmodule Netsplit.Record.Calls do
   end
 
   @doc "Runs `body` without starting new recorded calls. A call in progress is still recorded."
-  @spec suspended((() -> result)) :: result when result: term
-  def suspended(body), do: if(idle?(), do: unobserved(body), else: body.())
+  @spec without_new_calls((() -> result)) :: result when result: term
+  def without_new_calls(body), do: if(idle?(), do: without_recording(body), else: body.())
 
   @doc "Runs `body` so that its statements belong to no call and no request."
-  @spec unobserved((() -> result)) :: result when result: term
-  def unobserved(body) do
+  @spec without_recording((() -> result)) :: result when result: term
+  def without_recording(body) do
     call = Process.put(@key, :suspended)
 
     try do
@@ -419,13 +434,13 @@ defmodule Netsplit.Record.Calls do
 
     Log.call(module, entry |> Map.merge(arguments(args, call)) |> Map.merge(call.state))
     Enum.each(call.writers, &Log.note_called(elem(&1, 0)))
-    Writes.finished(call.writes)
+    Writes.mark_logged(call.writes)
   end
 
   # Returns the call's effects and transaction events in order, followed by the effects of its
   # tasks.
   defp timeline(call, earlier) do
-    others = for effect <- Answers.logged(call.id), do: Map.put(effect, :after, call.count)
+    others = for effect <- Answers.mark_logged(call.id), do: Map.put(effect, :after, call.count)
 
     for moment <- Enum.reverse(others ++ call.timeline),
         do: %{moment | after: moment.after + earlier}
@@ -447,7 +462,10 @@ defmodule Netsplit.Record.Calls do
 
       true ->
         %{
-          arguments: Log.store(:erlang.term_to_binary(within(checked(args, check), dictionary))),
+          arguments:
+            Log.store(
+              :erlang.term_to_binary(with_dictionary(with_check(args, check), dictionary))
+            ),
           identifiers: Arguments.identifiers([all, dictionary]),
           dictionaryText: Dictionary.source(dictionary),
           loads: Arguments.tables(args),
@@ -457,12 +475,12 @@ defmodule Netsplit.Record.Calls do
     end
   end
 
-  defp within(args, []), do: args
-  defp within(args, dictionary), do: %Within{dictionary: dictionary, arguments: args}
+  defp with_dictionary(args, []), do: args
+  defp with_dictionary(args, dictionary), do: %Within{dictionary: dictionary, arguments: args}
 
-  defp checked(args, nil), do: args
+  defp with_check(args, nil), do: args
 
-  defp checked(args, %{function: {module, name}} = check),
+  defp with_check(args, %{function: {module, name}} = check),
     do: %Checked{check: {module, name, check.args}, empty: check.result, arguments: args}
 
   defp describe(%{function: {module, name}, args: args, result: result}) do

@@ -36,11 +36,11 @@ defmodule Netsplit.Record.Check do
   end
 
   @doc "Returns the remembered lookup, if its caller branches on the result to call `write`."
-  @spec before({module, atom}) :: map | nil
-  def before(write) do
+  @spec lookup_guarding({module, atom}) :: map | nil
+  def lookup_guarding(write) do
     with %{caller: caller, function: function} = check <- Process.get(@key) do
       branches? = fn -> Modules.branches?(caller, function, write) end
-      if Log.once({caller, function, write}, branches?), do: check
+      if Log.memoize({caller, function, write}, branches?), do: check
     end
   end
 end

@@ -4,7 +4,7 @@ defmodule Netsplit.Record.Dictionary do
   alias Netsplit.Record.Arguments
 
   # Prefixes of keys that belong to the runtime, ExUnit and libraries.
-  @foreign ~w($ netsplit rand_seed random_seed logger_ elixir_ ex_unit plug_ phoenix_ oban_ ash_)
+  @foreign_prefixes ~w($ netsplit rand_seed random_seed logger_ elixir_ ex_unit plug_ phoenix_ oban_ ash_)
   @libraries ~w(Netsplit ExUnit Logger Kernel Code Mix Task DBConnection Ecto Plug Phoenix Mox Req Oban Ash)
   @max_bytes 20_000
 
@@ -12,14 +12,14 @@ defmodule Netsplit.Record.Dictionary do
   Returns the application's own entries. The recorder's must be excluded: they contain earlier
   calls, so each call would be twice the size of the last.
   """
-  @spec own() :: [{term, term}]
-  def own, do: Enum.reject(Process.get(), &foreign?(elem(&1, 0)))
+  @spec app_entries() :: [{term, term}]
+  def app_entries, do: Enum.reject(Process.get(), &foreign?(elem(&1, 0)))
 
   @doc "Keeps the entries that are small enough and valid on another node."
   @spec portable([{term, term}]) :: [{term, term}]
   def portable(entries) do
     for {key, value} <- Enum.sort_by(entries, &elem(&1, 0)),
-        entry = {key, named(key, value)},
+        entry = {key, repo_pid_to_name(key, value)},
         :erlang.external_size(entry) <= @max_bytes and Arguments.portable?(entry),
         not Enum.any?(
           Arguments.closures(entry),
@@ -33,20 +33,20 @@ defmodule Netsplit.Record.Dictionary do
   defp foreign?(key) when is_atom(key) do
     case String.split(Atom.to_string(key), ".") do
       ["Elixir", root | _] -> root in @libraries
-      [name | _] -> String.starts_with?(name, @foreign)
+      [name | _] -> String.starts_with?(name, @foreign_prefixes)
     end
   end
 
   defp foreign?(_key), do: false
 
-  defp named({_repo, :dynamic_repo}, pid) when is_pid(pid) and node(pid) == node() do
+  defp repo_pid_to_name({_repo, :dynamic_repo}, pid) when is_pid(pid) and node(pid) == node() do
     case Process.info(pid, :registered_name) do
       {:registered_name, name} when is_atom(name) -> name
       _ -> pid
     end
   end
 
-  defp named(_key, value), do: value
+  defp repo_pid_to_name(_key, value), do: value
 
   @doc "Returns Elixir source that restores each printable entry."
   @spec source([{term, term}]) :: String.t()

@@ -10,7 +10,7 @@ defmodule Netsplit.Record.Fakes do
   alias Netsplit.Record.{Answers, Arguments, Calls, Log, Modules}
   alias Netsplit.Record.Fakes.{Functions, Repeats, TestOnly}
 
-  @inside :netsplit_in_fake
+  @in_fake_key :netsplit_in_fake
 
   @doc "`own` are the modules of the application, without those of its tests."
   @spec start([Modules.t()]) :: :ok
@@ -23,23 +23,24 @@ defmodule Netsplit.Record.Fakes do
     for %{module: module} <- own, do: put({:candidate, module}, {:own, nil})
     :persistent_term.put(__MODULE__, own)
     # The application calls a test support module directly if compile-time config selected it.
-    choose(for(%{imports: all} <- own, {module, _, _} <- all, do: module), [:support])
+    wrap_candidates(for(%{imports: all} <- own, {module, _, _} <- all, do: module), [:support])
   end
 
   @doc "Registers a module from a test file as a possible fake. `file` is its saved BEAM file."
-  @spec offer(module, Path.t()) :: true
-  def offer(module, file), do: put({:candidate, module}, {:script, String.to_charlist(file)})
+  @spec add_candidate(module, Path.t()) :: true
+  def add_candidate(module, file),
+    do: put({:candidate, module}, {:script, String.to_charlist(file)})
 
   @doc "Wraps the fakes found in the application environment and in `given`, the call's inputs."
-  @spec select(term) :: :ok
-  def select(given) do
+  @spec wrap_fakes_in(term) :: :ok
+  def wrap_fakes_in(given) do
     settings = :ets.select(:ac_tab, [{{{:env, :_, :_}, :"$1"}, [], [:"$1"]}])
-    configured = fn -> choose(Arguments.atoms(settings), [:support, :script, :own]) end
-    Log.once({__MODULE__, :erlang.phash2(settings, 4_294_967_296)}, configured)
-    choose(Arguments.atoms(given), [:support, :script])
+    configured = fn -> wrap_candidates(Arguments.atoms(settings), [:support, :script, :own]) end
+    Log.memoize({__MODULE__, :erlang.phash2(settings, 4_294_967_296)}, configured)
+    wrap_candidates(Arguments.atoms(given), [:support, :script])
   end
 
-  defp choose(names, origins) do
+  defp wrap_candidates(names, origins) do
     for name <- names,
         {origin, _} <- [get({:candidate, name})],
         origin in origins,
@@ -54,7 +55,7 @@ defmodule Netsplit.Record.Fakes do
     path = file || :code.which(module)
 
     with false <- Patch.wrapped?(module),
-         true <- origin != :own or TestOnly.only?(module, :persistent_term.get(__MODULE__)),
+         true <- origin != :own or TestOnly.test_only?(module, :persistent_term.get(__MODULE__)),
          [_ | _] = functions <- Functions.of(File.read!(path)) do
       for {{name, arity}, facts} <- functions,
           do: put({:function, {module, name, arity}}, Map.put(facts, :compiled?, file == nil))
@@ -99,30 +100,30 @@ defmodule Netsplit.Record.Fakes do
     {:module, module} = Function.info(original, :module)
     ask = fn -> apply(original, arguments) end
 
-    if Process.get(@inside) || own_process?(module) || not Answers.asked?() do
+    if Process.get(@in_fake_key) || own_process?(module) || not Answers.in_call?() do
       ask.()
     else
-      Process.put(@inside, true)
+      Process.put(@in_fake_key, true)
 
       try do
-        cross({module, name, length(arguments)}, arguments, ask)
+        record_call({module, name, length(arguments)}, arguments, ask)
       after
-        Process.delete(@inside)
+        Process.delete(@in_fake_key)
       end
     end
   end
 
   defp own_process?(module), do: match?({^module, _, _}, Process.get(:"$initial_call"))
 
-  defp cross({module, name, _} = key, arguments, ask) do
+  defp record_call({module, name, _} = key, arguments, ask) do
     facts = get({:function, key})
     sample = if facts.acts? and get({:sample, key}) == nil, do: Repeats.sample(module, arguments)
-    :ets.insert_new(__MODULE__, {{:counts, key}, counts(facts, name, arguments)})
-    statements = Calls.statements()
+    :ets.insert_new(__MODULE__, {{:counts, key}, counts_option(facts, name, arguments)})
+    statements = Calls.statement_count()
     crossing = Outside.call(Tuple.to_list(key) ++ [arguments], get({:counts, key}))
 
     try do
-      Netsplit.Record.Outside.cross(crossing, ask, & &1)
+      Netsplit.Record.Outside.record_call(crossing, ask, & &1)
     else
       answer ->
         if Enum.any?(Arguments.closures(answer), &fake?(Function.info(&1)[:module])),
@@ -139,17 +140,17 @@ defmodule Netsplit.Record.Fakes do
     after
       # A function that runs SQL or takes a callback, like `transaction(fn -> … end)`, cannot be
       # replayed.
-      if Calls.statements() != statements or Enum.any?(arguments, &is_function/1),
+      if Calls.statement_count() != statements or Enum.any?(arguments, &is_function/1),
         do: put({:runs, key}, true)
     end
   end
 
   # If the name is inconclusive, treat a function that returns data without side effects as a
   # lookup.
-  defp counts(%{acts?: false, only_ok?: false}, name, arguments),
-    do: if(Provider.unknown?(name, arguments), do: :never)
+  defp counts_option(%{acts?: false, only_ok?: false}, name, arguments),
+    do: if(Provider.unknown_name?(name, arguments), do: :never)
 
-  defp counts(_facts, _name, _arguments), do: nil
+  defp counts_option(_facts, _name, _arguments), do: nil
 
   @doc "Writes `t:Netsplit.Fake.t/0` of each function for the nodes, and returns their source for race files."
   @spec finish() :: [map]
@@ -172,7 +173,7 @@ defmodule Netsplit.Record.Fakes do
     counts =
       case :ets.lookup(__MODULE__, {:counts, key}) do
         [{_, counts}] -> counts
-        [] -> counts(facts, name, arguments)
+        [] -> counts_option(facts, name, arguments)
       end
 
     options = Keyword.merge(if(counts, do: [counts: counts], else: []), repeats)

@@ -58,15 +58,15 @@ defmodule Netsplit.Record.Log do
   @doc "Returns the id of an SQL statement, and logs its text on first use."
   @spec statement(String.t()) :: pos_integer
   def statement(sql) do
-    once({:statement, sql}, fn ->
+    memoize({:statement, sql}, fn ->
       id = :ets.update_counter(__MODULE__, :next_statement, 1)
       tap(id, &event("statement", %{id: &1, sql: sql}))
     end)
   end
 
   @doc "Computes a value once for each key."
-  @spec once(term, function) :: term
-  def once(key, compute) do
+  @spec memoize(term, function) :: term
+  def memoize(key, compute) do
     case :ets.lookup(__MODULE__, {:once, key}) do
       [{_, value}] -> value
       [] -> tap(compute.(), &:ets.insert(__MODULE__, {{:once, key}, &1}))
@@ -78,7 +78,7 @@ defmodule Netsplit.Record.Log do
   def store(content) do
     md5 = :erlang.md5(content)
 
-    once({:stored, md5}, fn ->
+    memoize({:stored, md5}, fn ->
       append(:pack, [md5, <<IO.iodata_length(content)::32>>, content])
     end)
 

@@ -7,7 +7,7 @@ defmodule Netsplit.Record.Outside do
   alias Netsplit.Outside.{Answer, Provider}
   alias Netsplit.Record.{Answers, Calls, Log}
 
-  @memory [:ets, :persistent_term, :atomics, :counters, Agent, Cachex, ConCache]
+  @memory_stores [:ets, :persistent_term, :atomics, :counters, Agent, Cachex, ConCache]
 
   @doc "Wraps the libraries, and returns those that failed. `own` are the application's modules."
   @spec start([Netsplit.Record.Modules.t()]) :: [String.t()]
@@ -18,7 +18,7 @@ defmodule Netsplit.Record.Outside do
       for m <- own, Enum.any?(m.imports, &(elem(&1, 0) in targets)), do: m.module
     end
 
-    :persistent_term.put(__MODULE__, using.(@memory ++ using.(@memory)))
+    :persistent_term.put(__MODULE__, using.(@memory_stores ++ using.(@memory_stores)))
 
     libraries = [
       {Mox, [__dispatch__: 4, define_mock_module: 3], :mox},
@@ -42,7 +42,7 @@ defmodule Netsplit.Record.Outside do
   @doc false
   @spec mail(atom, list, function) :: term
   def mail(_name, arguments, original) do
-    Outside.once(fn outermost? ->
+    Outside.track_nesting(fn outermost? ->
       if outermost?, do: Calls.note(%{kind: :mail, table: Outside.mail_table()})
       apply(original, arguments)
     end)
@@ -51,7 +51,7 @@ defmodule Netsplit.Record.Outside do
   @doc false
   @spec mox(atom, list, function) :: term
   def mox(:__dispatch__, arguments, original),
-    do: cross(Outside.call(arguments), fn -> apply(original, arguments) end, & &1)
+    do: record_call(Outside.call(arguments), fn -> apply(original, arguments) end, & &1)
 
   # Save the mock's code for the nodes here, because compiler tracers do not see mocks.
   def mox(:define_mock_module, arguments, original) do
@@ -65,15 +65,20 @@ defmodule Netsplit.Record.Outside do
   @spec request(atom, list, function) :: term
   def request(_name, arguments, original),
     do:
-      cross(Outside.request(arguments), fn -> apply(original, arguments) end, &Outside.response/1)
+      record_call(
+        Outside.request(arguments),
+        fn -> apply(original, arguments) end,
+        &Outside.response/1
+      )
 
   @doc "Runs the external call `ask` and records its result. `plain` converts that to plain data."
-  @spec cross(Outside.crossing(), (() -> answer), (answer -> term)) :: answer when answer: term
-  def cross(%{meaning: meaning} = crossing, ask, plain) do
-    Outside.once(fn outermost? ->
-      sought? = Provider.sought?(meaning, Process.get(__MODULE__, []))
+  @spec record_call(Outside.crossing(), (() -> answer), (answer -> term)) :: answer
+        when answer: term
+  def record_call(%{meaning: meaning} = crossing, ask, plain) do
+    Outside.track_nesting(fn outermost? ->
+      sought? = Provider.creates_looked_up?(meaning, Process.get(__MODULE__, []))
 
-      writes = Calls.writes()
+      writes = Calls.write_count()
 
       try do
         ask.()
@@ -90,7 +95,7 @@ defmodule Netsplit.Record.Outside do
             do: Process.put(__MODULE__, meaning.nouns)
 
           # A stub that changes rows cannot be replayed from its result alone.
-          if Calls.writes() == writes, do: Answers.add(crossing, {:returned, plain.(answer)})
+          if Calls.write_count() == writes, do: Answers.add(crossing, {:returned, plain.(answer)})
           answer
       end
     end)

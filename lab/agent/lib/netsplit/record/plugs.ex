@@ -31,19 +31,19 @@ defmodule Netsplit.Record.Plugs do
 
   defp entries(%{exports: exports}) do
     if {:action, 2} in exports,
-      do: for({name, 2} <- exports, Modules.plain?(name), do: {name, 2}),
+      do: for({name, 2} <- exports, Modules.ordinary_name?(name), do: {name, 2}),
       else: [call: 2]
   end
 
   @doc "Wraps the plug that a test file calls, if any. Invoked by the compiler tracer."
-  @spec called(mfa, Macro.Env.t()) :: :ok
-  def called({Phoenix.ConnTest, :dispatch, _}, %{module: test}) do
+  @spec wrap_if_plug(mfa, Macro.Env.t()) :: :ok
+  def wrap_if_plug({Phoenix.ConnTest, :dispatch, _}, %{module: test}) do
     if test && Module.open?(test),
       do: wrap({Module.get_attribute(test, :endpoint), :call, 2}),
       else: :ok
   end
 
-  def called(function, _env), do: wrap(function)
+  def wrap_if_plug(function, _env), do: wrap(function)
 
   defp wrap({module, name, arity}) do
     if {name, arity} in Map.get(:persistent_term.get(__MODULE__), module, []),

@@ -49,7 +49,10 @@ defmodule Netsplit.Record.Requests do
 
       # Any branch counts, because it may test assigns that an earlier callback loaded.
       conditional? =
-        Enum.any?(event.calls, &Log.once({view, &1}, fn -> Modules.branches?(view, :any, &1) end))
+        Enum.any?(
+          event.calls,
+          &Log.memoize({view, &1}, fn -> Modules.branches?(view, :any, &1) end)
+        )
 
       log(%{event | direct: []}, {view, :handle_event, 3}, %{isConditional: conditional?})
     end
@@ -65,8 +68,8 @@ defmodule Netsplit.Record.Requests do
   def follow({module, name}, [%{adapter: {Plug.Adapters.Test.Conn, _}} = conn, argument], body) do
     if Process.get(@key) == nil and Calls.idle?() and Calls.test_process() == self() do
       args = Request.arguments({module, name, argument}, conn)
-      dictionary = Dictionary.own()
-      Fakes.select({args, dictionary})
+      dictionary = Dictionary.app_entries()
+      Fakes.wrap_fakes_in({args, dictionary})
       open(self(), %{args: args, dictionary: dictionary})
       outer = Answers.open(nil)
 
@@ -119,7 +122,7 @@ defmodule Netsplit.Record.Requests do
   end
 
   defp save(%{state: nil, repo: repo} = request, state) do
-    Calls.unobserved(fn ->
+    Calls.without_recording(fn ->
       %{request | args: Arguments.detach(request.args, repo), state: state || State.save(repo)}
     end)
   end
@@ -153,8 +156,8 @@ defmodule Netsplit.Record.Requests do
   @doc """
   Records a write outside any call. `Writes` counts it as unrecorded until the request is logged.
   """
-  @spec direct(Writes.write()) :: term
-  def direct(write), do: update(&%{&1 | direct: [write | &1.direct]})
+  @spec note_direct_write(Writes.write()) :: term
+  def note_direct_write(write), do: update(&%{&1 | direct: [write | &1.direct]})
 
   @doc "Notes an effect, or the start or the end of a transaction."
   @spec note(map) :: term
@@ -170,8 +173,8 @@ defmodule Netsplit.Record.Requests do
   end
 
   @doc "Runs `body` without recording it as part of the current request."
-  @spec apart((() -> result)) :: result when result: term
-  def apart(body) do
+  @spec outside_request((() -> result)) :: result when result: term
+  def outside_request(body) do
     request = Process.delete(@key)
 
     try do
@@ -255,6 +258,6 @@ defmodule Netsplit.Record.Requests do
     }
 
     Log.event("call", entry |> Map.merge(fields) |> Map.merge(request.state))
-    Writes.finished(request.direct)
+    Writes.mark_logged(request.direct)
   end
 end

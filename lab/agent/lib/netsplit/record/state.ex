@@ -5,7 +5,7 @@ defmodule Netsplit.Record.State do
 
   alias Netsplit.Record.{Arguments, Fakes, Log}
 
-  @quiet [log: false, telemetry_event: nil]
+  @no_logging [log: false, telemetry_event: nil]
 
   @spec init([map], pos_integer) :: :ok
   def init(scratches, max_bytes) do
@@ -54,7 +54,7 @@ defmodule Netsplit.Record.State do
 
   defp query(repo, sql) do
     # Postgrex reads the first option, and `Netsplit.Database.SQLite.Driver` the second.
-    options = [cache_statement: "netsplit_snapshot", netsplit_snapshot: true] ++ @quiet
+    options = [cache_statement: "netsplit_snapshot", netsplit_snapshot: true] ++ @no_logging
     %{rows: [[text]]} = repo.query!(sql, [], options)
     text
   end
@@ -67,7 +67,7 @@ defmodule Netsplit.Record.State do
       for(
         {{application, key} = name, value} <- Enum.sort(settings()),
         Map.fetch(baseline, name) != {:ok, value},
-        application in own or (application != :ex_unit and stand_in?(value)),
+        application in own or (application != :ex_unit and test_double?(value)),
         do: {application, {key, Fakes.without_pids(value)}}
       )
       |> Enum.split_with(&Arguments.portable?/1)
@@ -77,7 +77,7 @@ defmodule Netsplit.Record.State do
 
     # Skip the call if a mock's setting cannot be saved, or the replay might reach the real
     # provider.
-    if stand_in?(lost),
+    if test_double?(lost),
       do: %{skipped: "process-argument"},
       else: %{environment: Log.store(:erlang.term_to_binary(changes)), environmentText: text}
   end
@@ -88,13 +88,13 @@ defmodule Netsplit.Record.State do
 
   # Whether a setting contains a mock, stub or fake. A library's may, as with
   # `Req.default_options/1`.
-  defp stand_in?({key, _value}) when key in [:plug, :adapter], do: true
+  defp test_double?({key, _value}) when key in [:plug, :adapter], do: true
 
-  defp stand_in?(name) when is_atom(name),
+  defp test_double?(name) when is_atom(name),
     do: name == Req.Test or function_exported?(name, :__mock_for__, 0) or Fakes.fake?(name)
 
-  defp stand_in?([head | tail]), do: stand_in?(head) or stand_in?(tail)
-  defp stand_in?(tuple) when is_tuple(tuple), do: stand_in?(Tuple.to_list(tuple))
-  defp stand_in?(%{} = map), do: stand_in?(Map.to_list(map))
-  defp stand_in?(_leaf), do: false
+  defp test_double?([head | tail]), do: test_double?(head) or test_double?(tail)
+  defp test_double?(tuple) when is_tuple(tuple), do: test_double?(Tuple.to_list(tuple))
+  defp test_double?(%{} = map), do: test_double?(Map.to_list(map))
+  defp test_double?(_leaf), do: false
 end

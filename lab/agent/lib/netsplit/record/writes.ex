@@ -12,7 +12,7 @@ defmodule Netsplit.Record.Writes do
 
   @key :netsplit_unrecorded_call
   # These applications are on the stack of any write, so they never count as its origin.
-  @carriers ~w(ecto ecto_sql ecto_sqlite3 db_connection postgrex exqlite telemetry
+  @infrastructure_apps ~w(ecto ecto_sql ecto_sqlite3 db_connection postgrex exqlite telemetry
                elixir ex_unit mix stdlib kernel erts)a
   # The VM's maximum backtrace depth. ExUnit's 20 frames end inside Ecto.
   @depth 64
@@ -55,38 +55,38 @@ defmodule Netsplit.Record.Writes do
   @doc """
   Counts a call's write as unlogged until `mark_logged/1`, since the call may raise or be killed.
   """
-  @spec unfinished({module, atom, arity | nil}, [String.t()]) :: write
-  def unfinished({module, name, arity}, tables) do
+  @spec count_pending({module, atom, arity | nil}, [String.t()]) :: write
+  def count_pending({module, name, arity}, tables) do
     Log.note_called(module)
     name = Enum.join(["#{inspect(module)}.#{name}" | List.wrap(arity)], "/")
     write = %{reason: :raised, name: name, tables: tables}
     tap(write, &Log.count(&1, 1))
   end
 
-  @spec finished([write]) :: :ok
-  def finished(writes), do: Enum.each(writes, &Log.count(&1, -1))
+  @spec mark_logged([write]) :: :ok
+  def mark_logged(writes), do: Enum.each(writes, &Log.count(&1, -1))
 
   @doc "Counts a write that this process made outside a recorded call."
-  @spec outside(:test | :startup | :process, [String.t()]) :: write
-  def outside(process, tables) do
+  @spec count_unrecorded(:test | :startup | :process, [String.t()]) :: write
+  def count_unrecorded(process, tables) do
     frames = Enum.flat_map(stack(), &classify/1)
 
     write =
       case Actions.current() do
         nil -> explain(frames, process)
         :fixture -> Map.put(where_in_test(frames), :reason, :fixture)
-        action -> Map.put(of_action(process), :name, Netsplit.Actions.name(action))
+        action -> Map.put(action_reason(process), :name, Netsplit.Actions.name(action))
       end
 
     tap(Map.put(write, :tables, tables), &Log.count(&1, 1))
   end
 
-  defp of_action(:test), do: through({:library, "Ash"})
-  defp of_action(process), do: %{reason: process}
+  defp action_reason(:test), do: library_reason({:library, "Ash"})
+  defp action_reason(process), do: %{reason: process}
 
   defp where_in_test(frames) do
     {kind, frame} = List.keyfind(frames, :test, 0, {nil, nil})
-    where(kind, frame)
+    location_fields(kind, frame)
   end
 
   defp explain(frames, process) do
@@ -96,15 +96,15 @@ defmodule Netsplit.Record.Writes do
 
     reason =
       cond do
-        inner != [] -> through(List.last(inner))
+        inner != [] -> library_reason(List.last(inner))
         kind == :test -> %{reason: :fixture}
         kind == :web -> %{reason: :web}
         process != :test -> %{reason: process}
-        match?({:library, _}, caller) -> through(caller)
+        match?({:library, _}, caller) -> library_reason(caller)
         true -> %{reason: :unrecorded}
       end
 
-    Map.merge(reason, where(kind, frame))
+    Map.merge(reason, location_fields(kind, frame))
   end
 
   @doc """
@@ -119,7 +119,7 @@ defmodule Netsplit.Record.Writes do
          else: (_ -> nil)
   end
 
-  defp through({:library, name}), do: %{reason: :library, library: name}
+  defp library_reason({:library, name}), do: %{reason: :library, library: name}
 
   defp stack do
     :erlang.system_flag(:backtrace_depth, @depth)
@@ -138,13 +138,14 @@ defmodule Netsplit.Record.Writes do
       kinds[module] == :vendored -> [{:library, "vendored code"}]
       kind = kinds[module] -> [{kind, frame}]
       :lists.suffix(~c".exs", at[:file] || []) -> [{:test, frame}]
-      true -> Log.once({:library, module}, fn -> library(module, called) end)
+      true -> Log.memoize({:library, module}, fn -> library(module, called) end)
     end
   end
 
   # Ignores libraries that the application never calls, such as ExMachina: they only set up tests.
   defp library(module, called) do
-    with {:ok, name} when name not in @carriers <- :application.get_application(module),
+    with {:ok, name} when name not in @infrastructure_apps <-
+           :application.get_application(module),
          false <- module in :persistent_term.get(__MODULE__).repos,
          true <- Enum.any?(Application.spec(name, :modules), &(&1 in called)) do
       [{:library, Macro.camelize(Atom.to_string(name))}]
@@ -153,12 +154,12 @@ defmodule Netsplit.Record.Writes do
     end
   end
 
-  defp where(nil, nil),
+  defp location_fields(nil, nil),
     do: %{place: place_in_test(List.last(Process.get(:"$callers", []), self()))}
 
-  defp where(:test, frame), do: %{place: place(frame)}
+  defp location_fields(:test, frame), do: %{place: place(frame)}
 
-  defp where(_own, {module, function, arity, _} = frame) do
+  defp location_fields(_own, {module, function, arity, _} = frame) do
     Log.note_called(module)
     name = String.replace(Exception.format_mfa(module, function, arity), ~r/^.* in /, "")
     %{name: name, place: place(frame)}
@@ -166,7 +167,7 @@ defmodule Netsplit.Record.Writes do
 
   # Returns nil if the frame refers to another file, as macro-generated code may.
   defp place({module, _, _, at}) do
-    source = Log.once({:source, module}, fn -> source(module) end)
+    source = Log.memoize({:source, module}, fn -> source(module) end)
 
     if (at[:line] || 0) > 0 and Path.basename(to_string(at[:file])) == Path.basename(source),
       do: %{path: Modules.relative(source), line: at[:line]}
@@ -194,7 +195,7 @@ defmodule Netsplit.Record.Writes do
 
         if String.ends_with?(file, "_test.exs") do
           path =
-            Log.once({:test_file, module, file}, fn -> Modules.relative(Path.expand(file)) end)
+            Log.memoize({:test_file, module, file}, fn -> Modules.relative(Path.expand(file)) end)
 
           %{path: path, line: at[:line]}
         end

@@ -41,7 +41,7 @@ defmodule Netsplit.Steps.Calls do
   def kind({module, function, _}) do
     cond do
       Program.file(module) ->
-        own(module, function)
+        app_call_kind(module, function)
 
       function == :start_link and
           (module == Registry or Netsplit.Steps.Libraries.of(module) != nil) ->
@@ -55,7 +55,7 @@ defmodule Netsplit.Steps.Calls do
     end
   end
 
-  defp own(module, function) do
+  defp app_call_kind(module, function) do
     cond do
       module in Netsplit.Database.Guard.repos() -> nil
       function == :child_spec or String.starts_with?("#{function}", "__") -> nil

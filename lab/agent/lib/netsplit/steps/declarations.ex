@@ -5,7 +5,7 @@ defmodule Netsplit.Steps.Declarations do
 
   @spec note(Journal.store()) :: term
   def note(store) do
-    with %{} = place <- Program.whereabouts().place,
+    with %{} = place <- Program.current_location().place,
          do: State.put_new({:declared, store.name}, place)
   end
 
@@ -35,14 +35,14 @@ defmodule Netsplit.Steps.Declarations do
         name: store.name,
         kind: store.kind,
         declared: declared,
-        configured: configured(store, name)
+        configured: backend_config_place(store, name)
       }
     end
   end
 
   # Finds per-environment config of the store's backend. Tests often use ETS or the disk where
   # production uses Redis or S3.
-  defp configured(%{kind: kind} = store, name) when kind in [:library, :files] do
+  defp backend_config_place(%{kind: kind} = store, name) when kind in [:library, :files] do
     {owner, option} =
       if kind == :files,
         do: {"\\S+", "storage"},
@@ -61,5 +61,5 @@ defmodule Netsplit.Steps.Declarations do
     end)
   end
 
-  defp configured(_store, _name), do: nil
+  defp backend_config_place(_store, _name), do: nil
 end

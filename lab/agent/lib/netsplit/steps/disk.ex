@@ -18,59 +18,61 @@ defmodule Netsplit.Steps.Disk do
 
   @spec operation?(mfa) :: boolean
   def operation?({module, function, _}),
-    do: module in [:file, :prim_file, :elixir_utils] and uses(function, [nil, []]) != []
+    do: module in [:file, :prim_file, :elixir_utils] and path_access(function, [nil, []]) != []
 
-  defp uses(function, _) when function in @reads, do: [:read]
-  defp uses(function, _) when function in @writes, do: [:write]
-  defp uses(:copy, _), do: [:read, :write]
-  defp uses(:rename, _), do: [:read, :write]
+  defp path_access(function, _) when function in @reads, do: [:read]
+  defp path_access(function, _) when function in @writes, do: [:write]
+  defp path_access(:copy, _), do: [:read, :write]
+  defp path_access(:rename, _), do: [:read, :write]
 
-  defp uses(:open, [_, modes]),
+  defp path_access(:open, [_, modes]),
     do:
       if(Enum.any?(List.wrap(modes), &(&1 in [:write, :append, :exclusive])),
         do: [:write],
         else: [:read]
       )
 
-  defp uses(_function, _arguments), do: []
+  defp path_access(_function, _arguments), do: []
 
   @spec call(module, atom, list) :: term
   def call(module, function, arguments) do
-    uses = uses(function, arguments)
+    uses = path_access(function, arguments)
     {paths, rest} = Enum.split(arguments, length(uses))
-    apply(module, function, Enum.zip_with(paths, uses, &lead(&1, &2, function)) ++ rest)
+    apply(module, function, Enum.zip_with(paths, uses, &route_path(&1, &2, function)) ++ rest)
   end
 
-  defp lead({name, modes}, use, function) when is_list(modes),
-    do: {lead(name, use, function), modes}
+  defp route_path({name, modes}, use, function) when is_list(modes),
+    do: {route_path(name, use, function), modes}
 
-  defp lead(name, use, function) when is_binary(name) or is_list(name) do
+  defp route_path(name, use, function) when is_binary(name) or is_list(name) do
     cond do
       State.get(:tester) == nil and State.home?() ->
         name
 
-      Program.whereabouts().place ->
-        by_application(name, Path.expand(name), use, function)
+      Program.current_location().place ->
+        route_app_path(name, Path.expand(name), use, function)
 
       State.get(:tester) == self() and !State.get({:test, :busy?}) ->
-        by_test(name, Path.expand(name), use)
+        route_test_path(name, Path.expand(name), use)
 
       use == :read ->
-        by_application(name, Path.expand(name), use, function)
+        route_app_path(name, Path.expand(name), use, function)
 
       true ->
         name
     end
   end
 
-  defp lead(device, _use, _function), do: device
+  defp route_path(device, _use, _function), do: device
 
-  defp by_test(name, path, :write), do: tap(name, fn _ -> copy_later(path) end)
-  defp by_test(name, path, :read), do: State.get({:test, {:written, Files.real(path)}}, name)
+  defp route_test_path(name, path, :write), do: tap(name, fn _ -> copy_later(path) end)
 
-  defp by_application(name, _path, _use, :make_dir), do: name
+  defp route_test_path(name, path, :read),
+    do: State.get({:test, {:written, Files.real(path)}}, name)
 
-  defp by_application(name, path, use, function) do
+  defp route_app_path(name, _path, _use, :make_dir), do: name
+
+  defp route_app_path(name, path, use, function) do
     store = store(if function == :list_dir, do: path, else: Path.dirname(path))
 
     {here, real, absent?} =
@@ -79,7 +81,7 @@ defmodule Netsplit.Steps.Disk do
     key = if function != :list_dir, do: :erlang.phash2(Path.basename(path))
     Journal.touch(Map.put(store, :key, key), if(use == :read and absent?, do: :miss, else: use))
     new? = use == :write and absent? and function != :delete and Journal.serving?()
-    if new?, do: Restart.undo({:file, :delete, [path]})
+    if new?, do: Restart.register_cleanup({:file, :delete, [path]})
     if use == :write and Sharing.shared?(store), do: copy_later(path)
     own = in_tree(path)
 
@@ -90,15 +92,15 @@ defmodule Netsplit.Steps.Disk do
         State.get({:test, {:creator, path}}, here)
       end)
 
-    if creator == here or Sharing.shared?(store), do: name, else: hidden(path)
+    if creator == here or Sharing.shared?(store), do: name, else: node_private_path(path)
   end
 
   defp in_tree(path),
     do: if(Files.real(path) == path, do: path, else: Files.layout().tree <> Files.real(path))
 
-  defp hidden(path) do
+  defp node_private_path(path) do
     name = Path.join(System.get_env("TMPDIR"), Netsplit.Drill.Text.digest(path))
-    tap(name, &Restart.undo({:file, :delete, [&1]}))
+    tap(name, &Restart.register_cleanup({:file, :delete, [&1]}))
   end
 
   # Names the store after the first path segments. Deeper directories, and those with a digit,
@@ -151,7 +153,7 @@ defmodule Netsplit.Steps.Disk do
   defp put(path, {:error, _}), do: :file.delete(path)
 
   defp put(path, {:ok, content}) do
-    if not :filelib.is_file(path), do: Restart.undo({:file, :delete, [path]})
+    if not :filelib.is_file(path), do: Restart.register_cleanup({:file, :delete, [path]})
     :filelib.ensure_dir(path)
     :file.write_file(path, content)
   end

@@ -4,41 +4,41 @@ defmodule Netsplit.Steps.Gate do
   alias Netsplit.Steps.{Declarations, Disk, Journal, Libraries, Program, Restart, Sandbox}
   alias Netsplit.Steps.{Sharing, State, Stores}
 
-  @nothing [[], nil, false, :error, :miss, :not_found, :undefined, {:ok, nil}, {:ok, false}]
+  @miss_results [[], nil, false, :error, :miss, :not_found, :undefined, {:ok, nil}, {:ok, false}]
   @state_timeout 100
 
   @spec call(module, atom, list) :: term
   def call(module, function, arguments),
-    do: pass(Stores.family(module, function), {module, function, arguments})
+    do: intercept(Stores.family(module, function), {module, function, arguments})
 
-  defp pass(:repo, {_, _, arguments}), do: Sandbox.start_repo(arguments)
-  defp pass(:file, {:file, function, arguments}), do: Disk.call(:file, function, arguments)
+  defp intercept(:repo, {_, _, arguments}), do: Sandbox.start_repo(arguments)
+  defp intercept(:file, {:file, function, arguments}), do: Disk.call(:file, function, arguments)
 
-  defp pass(:source, {module, function, arguments}) do
+  defp intercept(:source, {module, function, arguments}) do
     Journal.touch(nil, :read)
     apply(module, function, arguments)
   end
 
-  defp pass(:new, {module, function, [name | _] = arguments}) do
-    handle = apply(module, function, Sharing.public(module, arguments))
+  defp intercept(:new, {module, function, [name | _] = arguments}) do
+    handle = apply(module, function, Sharing.public_table_arguments(module, arguments))
 
-    if is_atom(handle), do: identify(handle)
+    if is_atom(handle), do: alias_test_table(handle)
 
     cond do
-      is_atom(handle) or module == :dets -> created(Stores.table(module, name))
-      not Journal.serving?() -> created(unnamed(module, name, handle))
+      is_atom(handle) or module == :dets -> note_created(Stores.table(module, name))
+      not Journal.serving?() -> note_created(register_unnamed_table(module, name, handle))
       true -> nil
     end
 
     handle
   end
 
-  defp pass(:start, call) do
+  defp intercept(:start, call) do
     result = Sharing.start(call)
 
     with {:ok, pid} when is_pid(pid) <- result, %{} = store <- Stores.server(pid) do
-      if store.kind != :registry, do: created(store)
-      if Journal.serving?(), do: Restart.undo({Process, :exit, [pid, :kill]})
+      if store.kind != :registry, do: note_created(store)
+      if Journal.serving?(), do: Restart.register_cleanup({Process, :exit, [pid, :kill]})
       record(store, :write, if(elem(call, 1) != :start_link, do: call))
     end
 
@@ -49,7 +49,7 @@ defmodule Netsplit.Steps.Gate do
     result
   end
 
-  defp pass(:pid, {module, function, arguments} = call) do
+  defp intercept(:pid, {module, function, arguments} = call) do
     pid = List.last(arguments)
     store = if function == :terminate_child and is_pid(pid), do: Stores.server(pid)
     if store, do: record(store, :write, nil)
@@ -60,7 +60,7 @@ defmodule Netsplit.Steps.Gate do
   end
 
   # A broadcast writes to each server whose state it changes.
-  defp pass(family, {_, function, arguments} = call) when family in [:broadcast, :publish] do
+  defp intercept(family, {_, function, arguments} = call) when family in [:broadcast, :publish] do
     before =
       for store <- Stores.subscribers(arguments), do: {store, version(:server, store, function)}
 
@@ -69,19 +69,19 @@ defmodule Netsplit.Steps.Gate do
     for {store, {:state, _} = old} <- before,
         {:state, _} = now <- [version(:server, store, function)],
         now !== old,
-        do: record(store, :write, redo(store, call, now))
+        do: record(store, :write, replay_call(store, call, now))
 
     result
   end
 
-  defp pass(family, call), do: access(family, call)
+  defp intercept(family, call), do: access(family, call)
 
   defp access(family, {module, function, arguments} = call) do
     store = Stores.of(family, module, function, arguments)
 
     cond do
       store == nil -> apply(module, function, arguments)
-      Sharing.tests_own?(store) -> Sharing.on(State.home(), call)
+      Sharing.created_by_test?(store) -> Sharing.on(State.home(), call)
       true -> observe(family, Map.put(store, :key, Stores.key(store, call)), call)
     end
   end
@@ -107,13 +107,13 @@ defmodule Netsplit.Steps.Gate do
       end
 
     now = version(family, store, function)
-    store = Map.put(store, :saw, :erlang.phash2(outline(result, 3)))
+    store = Map.put(store, :saw, :erlang.phash2(stable_shape(result, 3)))
 
     cond do
       if(opaque?, do: now !== before, else: Stores.write?(function)) ->
-        record(store, :write, redo(store, call, now))
+        record(store, :write, replay_call(store, call, now))
 
-      nothing?(call, result) ->
+      miss?(call, result) ->
         Journal.touch(store, :miss)
 
       true ->
@@ -126,19 +126,19 @@ defmodule Netsplit.Steps.Gate do
   end
 
   # Reduces a result to the parts that are equal in every run, dropping ids, times and tokens.
-  defp outline(term, _) when is_atom(term) or term in 0..10_000, do: term
-  defp outline(_term, 0), do: nil
+  defp stable_shape(term, _) when is_atom(term) or term in 0..10_000, do: term
+  defp stable_shape(_term, 0), do: nil
 
-  defp outline(term, depth) when is_tuple(term),
-    do: Enum.map(Tuple.to_list(term), &outline(&1, depth - 1))
+  defp stable_shape(term, depth) when is_tuple(term),
+    do: Enum.map(Tuple.to_list(term), &stable_shape(&1, depth - 1))
 
-  defp outline(list, depth) when length(list) > 0,
-    do: {length(list), outline(hd(list), depth - 1)}
+  defp stable_shape(list, depth) when length(list) > 0,
+    do: {length(list), stable_shape(hd(list), depth - 1)}
 
-  defp outline(term, _), do: is_map(term) && map_size(term)
+  defp stable_shape(term, _), do: is_map(term) && map_size(term)
 
-  defp nothing?({:persistent_term, :get, [_, default]}, result), do: result === default
-  defp nothing?(_call, result), do: result in @nothing or match?({:error, _}, result)
+  defp miss?({:persistent_term, :get, [_, default]}, result), do: result === default
+  defp miss?(_call, result), do: result in @miss_results or match?({:error, _}, result)
 
   defp version(:library, _store, _function), do: Enum.sum(State.on_both(&Libraries.writes/0))
 
@@ -150,17 +150,17 @@ defmodule Netsplit.Steps.Gate do
 
   defp version(_family, _store, _function), do: nil
 
-  defp redo(store, _call, {:state, state}),
+  defp replay_call(store, _call, {:state, state}),
     do: {:sys, :replace_state, [store.server, fn _ -> state end]}
 
-  defp redo(_store, call, _version), do: call
+  defp replay_call(_store, call, _version), do: call
 
   defp record(store, :write, call) do
     Journal.touch(store, :write)
-    Restart.wrote(store, call)
+    Restart.note_write(store, call)
   end
 
-  defp created(store) do
+  defp note_created(store) do
     Declarations.note(store)
 
     if Journal.serving?(),
@@ -169,8 +169,8 @@ defmodule Netsplit.Steps.Gate do
 
   # A test may start a server with a custom table name. Treat that table as the same store as the
   # first one created at that source line.
-  defp identify(table) do
-    {store, place} = {Stores.table(:ets, table), Program.whereabouts().place}
+  defp alias_test_table(table) do
+    {store, place} = {Stores.table(:ets, table), Program.current_location().place}
 
     first =
       State.at_home(fn ->
@@ -182,9 +182,9 @@ defmodule Netsplit.Steps.Gate do
     if by_test? and place != nil, do: State.put({:handle, table}, first)
   end
 
-  defp unnamed(module, name, handle) do
+  defp register_unnamed_table(module, name, handle) do
     name =
-      case {module, Program.whereabouts().place} do
+      case {module, Program.current_location().place} do
         {:ets, _} ->
           Stores.table(:ets, name || :unnamed).name
 

@@ -12,7 +12,7 @@ defmodule Netsplit.Steps.Journal do
   @replicas [Phoenix.Tracker.Shard, DeltaCrdt.CausalCrdt]
 
   # Beyond this many store accesses in one step, duplicates are dropped.
-  @ordered_touches 100
+  @max_ordered_touches 100
 
   @spec open() :: true
   def open do
@@ -51,12 +51,12 @@ defmodule Netsplit.Steps.Journal do
   def serving?,
     do: match?(%{kind: kind} when kind != :look, State.at_home(fn -> step(index()) end))
 
-  @spec spoil(String.t()) :: boolean
-  def spoil(reason), do: State.put_new({:test, :spoiled}, reason)
+  @spec invalidate_run(String.t()) :: boolean
+  def invalidate_run(reason), do: State.put_new({:test, :spoiled}, reason)
 
   @doc "Runs a function without recording its store accesses."
-  @spec aside((() -> result)) :: result when result: term
-  def aside(function) do
+  @spec without_recording((() -> result)) :: result when result: term
+  def without_recording(function) do
     index = index()
     State.put({:test, :index}, nil)
 
@@ -80,7 +80,7 @@ defmodule Netsplit.Steps.Journal do
       node: State.label(node())
     }
 
-    touch = if store, do: Map.merge(touch, Program.whereabouts()), else: touch
+    touch = if store, do: Map.merge(touch, Program.current_location()), else: touch
     about = store && Map.take(store, [:name, :kind, :library])
 
     if Stores.module_of(self()) not in @replicas,
@@ -92,10 +92,10 @@ defmodule Netsplit.Steps.Journal do
   defp add(index, touch, about) do
     count = State.count({:test, {:touches, index}})
 
-    touch = if count > @ordered_touches, do: %{touch | key: nil, saw: nil}, else: touch
+    touch = if count > @max_ordered_touches, do: %{touch | key: nil, saw: nil}, else: touch
 
     State.put(
-      {:test, {:touch, index, if(count > @ordered_touches, do: touch, else: count)}},
+      {:test, {:touch, index, if(count > @max_ordered_touches, do: touch, else: count)}},
       touch
     )
 

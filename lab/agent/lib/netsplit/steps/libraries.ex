@@ -8,7 +8,7 @@ defmodule Netsplit.Steps.Libraries do
   alias Netsplit.Steps.{State, Stores}
 
   # These libraries and their extensions are ignored: their tables are internal or replicated.
-  @others ~w(phoenix ecto db_connection postgrex myxql exqlite telemetry opentelemetry prom_ex peep
+  @ignored_libraries ~w(phoenix ecto db_connection postgrex myxql exqlite telemetry opentelemetry prom_ex peep
              oban ash spark reactor absinthe gettext ex_cldr tzdata tz timex sentry appsignal swoosh
              bamboo req finch mint hackney httpoison tesla ex_aws bandit thousand_island cowboy ranch
              plug_cowboy plug_crypto websock nimble mox meck mimic jose joken guardian cloak redix credo
@@ -20,7 +20,8 @@ defmodule Netsplit.Steps.Libraries do
     names = Mix.Project.deps_apps() -- [:plug | Netsplit.Node.project().applications]
 
     libraries =
-      for name <- names, not String.starts_with?("#{name}_", Enum.map(@others, &"#{&1}_")) do
+      for name <- names,
+          not String.starts_with?("#{name}_", Enum.map(@ignored_libraries, &"#{&1}_")) do
         Application.load(name)
         {name, writers(name)}
       end

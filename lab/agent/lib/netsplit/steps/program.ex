@@ -54,7 +54,8 @@ defmodule Netsplit.Steps.Program do
   end
 
   defp fake?(%{module: module, exports: exports}, all, configured),
-    do: {:__mock_for__, 0} in exports or (module in configured and TestOnly.only?(module, all))
+    do:
+      {:__mock_for__, 0} in exports or (module in configured and TestOnly.test_only?(module, all))
 
   @doc "Returns the source path of an application module, or nil for tests and fakes."
   @spec file(module) :: Path.t() | nil
@@ -64,7 +65,7 @@ defmodule Netsplit.Steps.Program do
   # `Endpoint.local_broadcast/3`, is reported at its caller's line.
   defp add_gates(own) do
     calls = fn info, wanted -> for {m, f, _} <- info.imports, wanted.(m, f), do: {m, f} end
-    direct = for info <- own, do: {info.module, calls.(info, &Stores.gate?/2)}
+    direct = for info <- own, do: {info.module, calls.(info, &Stores.intercepted?/2)}
     first = rewrite_all(direct)
     generated = for {module, {_, names}} <- first, name <- names, do: {module, name}
 
@@ -80,18 +81,20 @@ defmodule Netsplit.Steps.Program do
 
   defp rewrite_all(modules) do
     for({_, [_ | _]} = entry <- modules, do: entry)
-    |> Task.async_stream(fn {m, calls} -> {m, cached(m, Enum.sort(calls))} end, timeout: :infinity)
+    |> Task.async_stream(fn {m, calls} -> {m, cached_rewrite(m, Enum.sort(calls))} end,
+      timeout: :infinity
+    )
     |> Map.new(fn {:ok, entry} -> entry end)
   end
 
-  defp cached(module, calls) do
+  defp cached_rewrite(module, calls) do
     {_, beam, _} = :code.get_object_code(module)
     key = {:erlang.md5(beam), calls, __MODULE__.module_info(:md5)}
     Cache.fetch("#{module}.gates-#{length(calls)}", key, fn -> rewrite(module, beam, calls) end)
   end
 
   defp rewrite(module, beam, calls) do
-    generated = generated(beam)
+    generated = generated_functions(beam)
 
     result =
       Rewrite.replace_calls_in(beam, fn function, m, f ->
@@ -111,7 +114,7 @@ defmodule Netsplit.Steps.Program do
     Rewrite.remote_call(__MODULE__, :at_site, call, at)
   end
 
-  defp generated(beam) do
+  defp generated_functions(beam) do
     case :beam_lib.chunks(beam, [:debug_info]) do
       {:ok, {_, [debug_info: {_, _, {:elixir_v1, %{definitions: all}, _}}]}} ->
         for {function, _, meta, _} <- all, meta[:context] || meta[:file], do: function
@@ -137,8 +140,8 @@ defmodule Netsplit.Steps.Program do
   Returns this process's current line in the application, and whether it is in a telemetry
   handler.
   """
-  @spec whereabouts() :: %{place: map | nil, measures: boolean}
-  def whereabouts do
+  @spec current_location() :: %{place: map | nil, measures: boolean}
+  def current_location do
     {_, stack} = Process.info(self(), :current_stacktrace)
 
     frames =

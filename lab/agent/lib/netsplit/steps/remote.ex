@@ -9,7 +9,7 @@ defmodule Netsplit.Steps.Remote do
   alias Netsplit.Steps.State
 
   @caller {__MODULE__, :caller}
-  @deputy {__MODULE__, :deputy}
+  @proxy_key {__MODULE__, :deputy}
 
   @doc "Runs a function in `pid`, which must be waiting for this module's requests."
   @spec run_in(pid, (() -> result)) :: result when result: term
@@ -57,10 +57,10 @@ defmodule Netsplit.Steps.Remote do
   def at_home(function) do
     if State.home?(),
       do: function.(),
-      else: run_in(Process.get(@caller) || Node.spawn(State.home(), &help/0), function)
+      else: run_in(Process.get(@caller) || Node.spawn(State.home(), &serve_one_call/0), function)
   end
 
-  defp help do
+  defp serve_one_call do
     Process.put(:"$callers", [State.get(:tester)])
     receive do: ({__MODULE__, from, tag, function} -> send(from, {tag, outcome(from, function)}))
   end
@@ -73,7 +73,7 @@ defmodule Netsplit.Steps.Remote do
     entries = dictionary()
 
     {value, entries} =
-      run_in(deputy(node), fn ->
+      run_in(ensure_proxy(node), fn ->
         put_dictionary(entries)
         value = function.()
         {value, dictionary()}
@@ -95,28 +95,28 @@ defmodule Netsplit.Steps.Remote do
     for {key, value} <- entries, do: Process.put(key, Regexes.localize(value))
   end
 
-  defp deputy(node) do
-    with nil <- Process.get(@deputy) do
+  defp ensure_proxy(node) do
+    with nil <- Process.get(@proxy_key) do
       test = self()
 
       tap(
-        Node.spawn(node, fn -> stand_in(test, Process.monitor(test)) end),
-        &Process.put(@deputy, &1)
+        Node.spawn(node, fn -> proxy_loop(test, Process.monitor(test)) end),
+        &Process.put(@proxy_key, &1)
       )
     end
   end
 
   # The reply goes through the proxy's own mailbox, so that messages the step sent to `self()`
   # reach the test first and `assert_received` finds them.
-  @spec stand_in(pid, reference) :: no_return
-  defp stand_in(test, monitor) do
+  @spec proxy_loop(pid, reference) :: no_return
+  defp proxy_loop(test, monitor) do
     receive do
       {__MODULE__, from, tag, function} -> send(self(), {tag, outcome(from, function)})
       {:DOWN, ^monitor, _, _, _} -> exit(:shutdown)
       message -> send(test, message)
     end
 
-    stand_in(test, monitor)
+    proxy_loop(test, monitor)
   end
 
   @doc "Runs `Process.info/2` on the pid's node, for libraries that inspect their `$callers`."

@@ -6,7 +6,7 @@ defmodule Netsplit.Steps.Repeats do
   alias Netsplit.Drill.Text
   alias Netsplit.Steps.{Journal, Remote, State}
 
-  @longest 100_000
+  @max_answer_length 100_000
 
   @doc """
   After a write, repeats all earlier reads. After a read, repeats it at once to warm node b's
@@ -25,7 +25,9 @@ defmodule Netsplit.Steps.Repeats do
       settle.()
 
       answers =
-        Journal.aside(fn -> for node <- State.nodes() ++ [node()], do: answer(node, call) end)
+        Journal.without_recording(fn ->
+          for node <- State.nodes() ++ [node()], do: answer(node, call)
+        end)
 
       [here, there, _] = answers
       stale? = State.get({:test, {:answer, read}}) == there
@@ -43,11 +45,11 @@ defmodule Netsplit.Steps.Repeats do
 
         Text.shorten(
           "#{conn.status} #{targets} #{if String.valid?(body), do: body, else: Text.digest(body)}",
-          @longest
+          @max_answer_length
         )
 
       value ->
-        Text.shorten(Text.value(value), @longest)
+        Text.shorten(Text.value(value), @max_answer_length)
     end
   catch
     kind, reason -> Text.failure(kind, reason, __STACKTRACE__)

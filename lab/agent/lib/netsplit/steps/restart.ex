@@ -14,16 +14,18 @@ defmodule Netsplit.Steps.Restart do
   end
 
   @doc "Registers a cleanup call for state that would survive a restart, such as a file."
-  @spec undo(Sharing.call()) :: true
-  def undo({module, _, _} = call), do: State.put({:undo, module == :file, call}, call)
+  @spec register_cleanup(Sharing.call()) :: true
+  def register_cleanup({module, _, _} = call), do: State.put({:undo, module == :file, call}, call)
 
   @doc """
   Records a write for the next restart. If the store is shared, `call` is replayed to restore it.
   """
-  @spec wrote(Journal.store(), Sharing.call() | nil) :: term
-  def wrote(store, call) do
+  @spec note_write(Journal.store(), Sharing.call() | nil) :: term
+  def note_write(store, call) do
     if store[:library], do: State.put({:library, store.library}, store.library)
-    with {:persistent_term, :put, [key, _]} <- call, do: undo({:persistent_term, :erase, [key]})
+
+    with {:persistent_term, :put, [key, _]} <- call,
+         do: register_cleanup({:persistent_term, :erase, [key]})
 
     with {Application, _, [app, key | _]} <- call,
          do: State.put({:own_setting, {:env, app, key}}, true)
@@ -32,8 +34,8 @@ defmodule Netsplit.Steps.Restart do
       do: State.at_home(fn -> State.put({:test, {:redo, State.count(:redo)}}, call) end)
   end
 
-  @spec afresh() :: true
-  def afresh do
+  @spec restart_clean() :: true
+  def restart_clean do
     Settings.synchronize()
     State.take({:test, :_})
     for node <- Enum.reverse(State.nodes()), do: State.on(node, &stop/0)
@@ -43,8 +45,8 @@ defmodule Netsplit.Steps.Restart do
   end
 
   @doc "Restarts the application on each node in turn, during a test. Files are kept."
-  @spec rolling(non_neg_integer) :: term
-  def rolling(pause) do
+  @spec rolling_restart(non_neg_integer) :: term
+  def rolling_restart(pause) do
     Settings.synchronize()
     shared = State.get(:shared)
     State.on_both(fn -> State.put(:shared, []) end)
@@ -58,12 +60,12 @@ defmodule Netsplit.Steps.Restart do
     Settings.restore()
 
     for {:ok, pid} when is_pid(pid) <- replay(State.take({:test, {:redo, :_}})),
-        do: undo({Process, :exit, [pid, :kill]})
+        do: register_cleanup({Process, :exit, [pid, :kill]})
 
     State.on_both(fn -> State.put(:shared, shared) end)
   rescue
     error ->
-      Journal.spoil(
+      Journal.invalidate_run(
         "the application did not restart: #{Netsplit.Drill.Text.one_line(Exception.message(error))}"
       )
   end

@@ -5,7 +5,7 @@ defmodule Netsplit.Steps.Router do
   alias Netsplit.Steps.{Sockets, Starts, State, Stores}
 
   # Later calls are not treated as steps. A property test can make far more than this.
-  @most_steps 1000
+  @max_steps 1000
 
   @spec call(module, atom, list) :: term
   def call(module, function, arguments) do
@@ -13,7 +13,7 @@ defmodule Netsplit.Steps.Router do
 
     cond do
       Stores.family(module, function) == :new ->
-        apply(module, function, Sharing.public(module, arguments))
+        apply(module, function, Sharing.public_table_arguments(module, arguments))
 
       self() != State.get(:tester) or State.get({:test, :busy?}, false) ->
         from_fake(call)
@@ -38,18 +38,18 @@ defmodule Netsplit.Steps.Router do
   # Exclude tests that patch modules: node b would run the real code, with its real effects.
   defp route(:patch, {module, function, arguments}, index) do
     if index,
-      do: Journal.spoil("#{inspect(module)} replaces code on one node only"),
+      do: Journal.invalidate_run("#{inspect(module)} replaces code on one node only"),
       else: State.put(:patcher, self())
 
     apply(module, function, arguments)
   end
 
-  defp route(:start, call, _index), do: Journal.aside(fn -> Starts.on_both(call) end)
+  defp route(:start, call, _index), do: Journal.without_recording(fn -> Starts.on_both(call) end)
 
   defp route(kind, {module, function, arguments} = call, latest) do
     socket = if kind == :event, do: Sockets.opened_at(List.first(arguments))
 
-    if latest == nil or latest >= @most_steps or (kind == :event and socket == nil) do
+    if latest == nil or latest >= @max_steps or (kind == :event and socket == nil) do
       apply(module, function, arguments)
     else
       step =
@@ -61,22 +61,22 @@ defmodule Netsplit.Steps.Router do
       State.put({:test, :busy?}, true)
 
       try do
-        take(step, latest + 1, call, State.get(:placement, %{}))
+        run_step(step, latest + 1, call, State.get(:placement, %{}))
       after
         State.put({:test, :busy?}, false)
       end
     end
   end
 
-  defp take(step, index, {module, function, arguments} = call, placement) do
-    label = label(step, index, arguments, placement)
+  defp run_step(step, index, {module, function, arguments} = call, placement) do
+    label = node_label(step, index, arguments, placement)
     step = Map.put(step, :node, label)
     node = if label == :a, do: node(), else: State.get(:other)
 
     if placement[:restartAt] == index,
-      do: Journal.aside(fn -> Restart.rolling(placement.pauseMs) end)
+      do: Journal.without_recording(fn -> Restart.rolling_restart(placement.pauseMs) end)
 
-    if State.paired?(), do: hand_over(label, placement.pauseMs)
+    if State.paired?(), do: sync_nodes(label, placement.pauseMs)
     Journal.put_step(index, step)
 
     if step.kind == :mount or function == :subscribe,
@@ -98,12 +98,12 @@ defmodule Netsplit.Steps.Router do
 
         if index in Map.get(placement, :everywhere, []) and step.kind == :look and
              not is_pid(List.first(arguments)),
-           do: for(other <- State.nodes() -- [node], do: again(other, run))
+           do: for(other <- State.nodes() -- [node], do: repeat_on(other, run))
 
         if placement[:repeats],
           do:
             Repeats.after_step(index, call, placement.repeats, fn ->
-              hand_over(:b, placement.pauseMs)
+              sync_nodes(:b, placement.pauseMs)
             end)
 
         value
@@ -112,7 +112,7 @@ defmodule Netsplit.Steps.Router do
 
   # Repeats the step on another node, unless it wrote to a shared store, which already has the
   # write.
-  defp again(node, run) do
+  defp repeat_on(node, run) do
     shared = State.get(:shared)
 
     written =
@@ -120,22 +120,24 @@ defmodule Netsplit.Steps.Router do
           do: name
 
     if written -- shared == written,
-      do: Journal.aside(fn -> State.attempt(fn -> Remote.on(node, run) end) end)
+      do: Journal.without_recording(fn -> State.attempt(fn -> Remote.on(node, run) end) end)
   end
 
-  defp label(%{kind: :event, socket: socket}, _, _, _), do: Journal.step(socket)[:node] || :a
-  defp label(%{kind: :look}, _, [pid | _], _) when is_pid(pid), do: State.label(node(pid))
+  defp node_label(%{kind: :event, socket: socket}, _, _, _), do: Journal.step(socket)[:node] || :a
+  defp node_label(%{kind: :look}, _, [pid | _], _) when is_pid(pid), do: State.label(node(pid))
 
-  defp label(%{kind: :look}, _, [handle | _], _) when is_reference(handle),
+  defp node_label(%{kind: :look}, _, [handle | _], _) when is_reference(handle),
     do: State.label(node(handle))
 
-  defp label(%{kind: :look}, _, _, _),
+  defp node_label(%{kind: :look}, _, _, _),
     do: Journal.step(State.get({:test, :last_write}))[:node] || :a
 
-  defp label(_, index, _, %{onB: [first, last]}) when index >= first and index <= last, do: :b
-  defp label(_, _, _, _), do: :a
+  defp node_label(_, index, _, %{onB: [first, last]}) when index >= first and index <= last,
+    do: :b
 
-  defp hand_over(label, pause) do
+  defp node_label(_, _, _, _), do: :a
+
+  defp sync_nodes(label, pause) do
     Settings.synchronize()
 
     with %{node: writer} when writer != label <- Journal.step(State.get({:test, :unsettled})) do

@@ -47,7 +47,10 @@ defmodule Netsplit.Steps.Sandbox do
       with_owner(arguments, original)
     else
       caller = self()
-      Remote.at_home(fn -> sql(name, Enum.map(arguments, &at_home(&1, caller)), original) end)
+
+      Remote.at_home(fn ->
+        sql(name, Enum.map(arguments, &localize_argument(&1, caller)), original)
+      end)
     end
   end
 
@@ -63,9 +66,12 @@ defmodule Netsplit.Steps.Sandbox do
     if String.upcase(start, :ascii) in ~w(INSERT UPDATE DELETE), do: :write, else: :read
   end
 
-  defp at_home(%{repo: repo, pid: _}, _caller), do: Ecto.Adapter.lookup_meta(repo)
-  defp at_home(body, caller) when is_function(body, 0), do: fn -> Remote.run_in(caller, body) end
-  defp at_home(argument, _caller), do: argument
+  defp localize_argument(%{repo: repo, pid: _}, _caller), do: Ecto.Adapter.lookup_meta(repo)
+
+  defp localize_argument(body, caller) when is_function(body, 0),
+    do: fn -> Remote.run_in(caller, body) end
+
+  defp localize_argument(argument, _caller), do: argument
 
   # Retries with a sandbox connection on an ownership error. Once `test_helper.exs` has run,
   # queries during a boot have no owner and would crash the application.
@@ -73,10 +79,12 @@ defmodule Netsplit.Steps.Sandbox do
     apply(original, arguments)
   rescue
     error ->
-      if ownerless?(error), do: borrow(arguments, original), else: reraise(error, __STACKTRACE__)
+      if ownerless?(error),
+        do: borrow_connection(arguments, original),
+        else: reraise(error, __STACKTRACE__)
   else
     {:error, error} ->
-      if ownerless?(error), do: borrow(arguments, original), else: {:error, error}
+      if ownerless?(error), do: borrow_connection(arguments, original), else: {:error, error}
 
     result ->
       result
@@ -84,7 +92,7 @@ defmodule Netsplit.Steps.Sandbox do
 
   defp ownerless?(error), do: is_struct(error, DBConnection.OwnershipError) and State.paired?()
 
-  defp borrow(arguments, original) do
+  defp borrow_connection(arguments, original) do
     repo = Enum.find(arguments, &is_map/1).repo
 
     if Ecto.Adapters.SQL.Sandbox.allow(repo, State.get(:tester), self()) == :ok do

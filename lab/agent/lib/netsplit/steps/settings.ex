@@ -7,15 +7,15 @@ defmodule Netsplit.Steps.Settings do
 
   alias Netsplit.Steps.State
 
-  @local [:kernel, :stdlib, :mix, :hex, :logger, :ex_unit]
+  @node_local_apps [:kernel, :stdlib, :mix, :hex, :logger, :ex_unit]
 
   @doc "Saves the current settings as the baseline for detecting changes."
   @spec mark() :: true
   def mark, do: State.put(:settings, current())
 
   @doc "Saves the settings made by `test_helper.exs`, for `restore/0`."
-  @spec keep() :: true
-  def keep do
+  @spec save_helper_settings() :: true
+  def save_helper_settings do
     kept = for {key, _} = change <- changes(), elem(key, 0) != :handler, do: change
     State.put(:kept_settings, kept)
   end
@@ -50,7 +50,7 @@ defmodule Netsplit.Steps.Settings do
   defp current do
     env =
       for {{:env, app, _}, _} = entry <- :ets.match_object(:ac_tab, {{:env, :_, :_}, :_}),
-          app not in @local,
+          app not in @node_local_apps,
           do: entry
 
     variables = for entry <- :os.env(), do: {{:variable, elem(entry, 0)}, elem(entry, 1)}

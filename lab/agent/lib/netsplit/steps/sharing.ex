@@ -21,23 +21,23 @@ defmodule Netsplit.Steps.Sharing do
   def shared?(store), do: store.name in State.get(:shared, [])
 
   @doc "Whether node b lacks a store only because a test or its helper has created it."
-  @spec tests_own?(Journal.store()) :: boolean
-  def tests_own?(%{target: target, name: name}) do
+  @spec created_by_test?(Journal.store()) :: boolean
+  def created_by_test?(%{target: target, name: name}) do
     not State.home?() and not Stores.exists?(target) and not State.get(:booting?, false) and
       State.at_home(fn -> Stores.exists?(target) and !State.get({:test, {:made, name}}) end) and
       State.at_home(fn -> :application.get_application(owner(target)) == :undefined end)
   end
 
-  def tests_own?(_store), do: false
+  def created_by_test?(_store), do: false
 
   defp owner(name), do: Process.whereis(name) || :ets.info(name, :owner)
 
   @doc "The arguments of `:ets.new/2` for a table that the other node can write to."
-  @spec public(module, list) :: list
-  def public(:ets, [name, options]),
+  @spec public_table_arguments(module, list) :: list
+  def public_table_arguments(:ets, [name, options]),
     do: [name, if(State.paired?(), do: options ++ [:public], else: options)]
 
-  def public(_module, arguments), do: arguments
+  def public_table_arguments(_module, arguments), do: arguments
 
   @spec call(atom, Journal.store(), call) :: term
   def call(family, store, {module, function, arguments} = call),
@@ -52,7 +52,7 @@ defmodule Netsplit.Steps.Sharing do
     do: apply(module, function, [whereis(store) || server | rest])
 
   defp share(:table, %{target: name}, call) do
-    result = on(holder(name), call)
+    result = on(node_with_store(name), call)
     if elem(call, 1) == :whereis and result != :undefined, do: name, else: result
   end
 
@@ -71,12 +71,12 @@ defmodule Netsplit.Steps.Sharing do
     if node == State.home(), do: Remote.at_home(run), else: State.on(node, run)
   end
 
-  defp holder(name),
+  defp node_with_store(name),
     do: Enum.find(State.nodes(), node(), &State.on(&1, fn -> Stores.exists?(name) end))
 
   @spec whereis(Journal.store()) :: pid | nil
   def whereis(%{server: server} = store) do
-    node = if is_atom(server) and shared?(store), do: holder(server), else: node()
+    node = if is_atom(server) and shared?(store), do: node_with_store(server), else: node()
     State.on(node, fn -> State.attempt(fn -> GenServer.whereis(server) end) end)
   end
 

@@ -26,7 +26,7 @@ defmodule Netsplit.Steps.Starts do
              String.starts_with?(inspect(starter), "Horde."),
          true <- names() -- before != [] or Stores.server(pid)[:kind] == :registry do
       Settings.synchronize()
-      start_there(pid, start, 20)
+      start_on_other(pid, start, 20)
     end
 
     result
@@ -38,20 +38,20 @@ defmodule Netsplit.Steps.Starts do
   defp start_of(call), do: call
 
   # Retries, because an instance that the test just stopped may still be terminating on node b.
-  defp start_there(owner, start, tries) do
+  defp start_on_other(owner, start, tries) do
     State.on_other(fn -> State.put(:booting?, true) end)
     result = State.attempt(fn -> Remote.start(State.get(:other), owner, start) end, :raised)
     State.on_other(fn -> State.put(:booting?, false) end)
 
     case result do
       {:ok, pid} ->
-        Restart.undo({GenServer, :stop, [pid, :shutdown, 5000]})
+        Restart.register_cleanup({GenServer, :stop, [pid, :shutdown, 5000]})
 
       {:error, {:already_started, _}} when tries > 0 ->
-        with :ok <- Process.sleep(10), do: start_there(owner, start, tries - 1)
+        with :ok <- Process.sleep(10), do: start_on_other(owner, start, tries - 1)
 
       other ->
-        Journal.spoil(
+        Journal.invalidate_run(
           "it starts #{inspect(elem(start, 0))}, which fails on a second node: #{Netsplit.Drill.Text.exit_reason(other)}"
         )
     end

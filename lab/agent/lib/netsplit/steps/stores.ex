@@ -11,7 +11,7 @@ defmodule Netsplit.Steps.Stores do
   @servers [GenServer, Agent, :gen_server, :gen_statem, GenStateMachine]
   @supervisors [Supervisor, DynamicSupervisor, Horde.DynamicSupervisor]
   @messages ~w(call cast get update get_and_update stop whereis)a
-  @keyed ~w(lookup lookup_element member delete take update_counter update_element)a
+  @keyed_ets_functions ~w(lookup lookup_element member delete take update_counter update_element)a
   @pubsub [Phoenix.PubSub, Phoenix.Channel.Server]
   @broadcasts ~w(broadcast broadcast! broadcast_from broadcast_from!)a
   @writes ~w(insert insert_new delete delete_object delete_all_objects match_delete select_delete
@@ -22,8 +22,8 @@ defmodule Netsplit.Steps.Stores do
   @spec write?(atom) :: boolean
   def write?(function), do: function in @writes
 
-  @spec gate?(module, atom) :: boolean
-  def gate?(module, function), do: family(module, function) != nil
+  @spec intercepted?(module, atom) :: boolean
+  def intercepted?(module, function), do: family(module, function) != nil
 
   @spec family(module, atom) :: atom
   def family(m, f) when m in [:ets, :counters, :atomics] and f == :new, do: :new
@@ -84,7 +84,7 @@ defmodule Netsplit.Steps.Stores do
   @doc "Returns a hash of the key that the call accesses, or nil if it has no single key."
   @spec key(Journal.store(), {module, atom, list}) :: integer | nil
   def key(_, {:persistent_term, _, [key | _]}), do: :erlang.phash2(key)
-  def key(_, {:ets, f, [_, key | _]}) when f in @keyed, do: :erlang.phash2(key)
+  def key(_, {:ets, f, [_, key | _]}) when f in @keyed_ets_functions, do: :erlang.phash2(key)
 
   def key(_, {:ets, f, [table, row]}) when f in [:insert, :insert_new],
     do: State.attempt(fn -> :erlang.phash2(elem(row, :ets.info(table, :keypos) - 1)) end)
@@ -110,7 +110,9 @@ defmodule Netsplit.Steps.Stores do
   @spec server(term) :: Journal.store() | nil
   def server(pid) when is_pid(pid), do: server(State.on(node(pid), fn -> name_of(pid) end))
   def server(nil), do: nil
-  def server(name), do: with(%{} = store <- named(name), do: Map.put(store, :server, name))
+
+  def server(name),
+    do: with(%{} = store <- store_for_name(name), do: Map.put(store, :server, name))
 
   @doc "The application's named servers on this node that get a broadcast with these arguments."
   @spec subscribers(list) :: [Journal.store()]
@@ -124,21 +126,21 @@ defmodule Netsplit.Steps.Stores do
         do: server(name)
   end
 
-  defp named({:global, name}), do: store(:cluster, "the global process", name)
-  defp named({:via, :global, name}), do: named({:global, name})
-  defp named({:via, Registry, key}), do: Map.put(registry(key), :target, elem(key, 0))
-  defp named({:via, _, key}), do: store(:cluster, "the registry", key)
-  defp named({name, node}) when node == node(), do: named(name)
+  defp store_for_name({:global, name}), do: store(:cluster, "the global process", name)
+  defp store_for_name({:via, :global, name}), do: store_for_name({:global, name})
+  defp store_for_name({:via, Registry, key}), do: Map.put(registry(key), :target, elem(key, 0))
+  defp store_for_name({:via, _, key}), do: store(:cluster, "the registry", key)
+  defp store_for_name({name, node}) when node == node(), do: store_for_name(name)
 
   # Name the store after the module, since a name such as `:"room_#{code}"` differs between runs.
-  defp named(name) when is_atom(name) do
+  defp store_for_name(name) when is_atom(name) do
     module = fn node -> State.on(node, fn -> module_of(Process.whereis(name)) end) end
     own = if Program.file(name) == nil, do: Enum.find_value(State.nodes(), module)
     shown = if Program.file(own), do: own, else: name
     Map.put(store(:process, "the process", shown), :target, name)
   end
 
-  defp named(_other), do: nil
+  defp store_for_name(_other), do: nil
 
   defp name_of(pid) do
     with [registered_name: name, links: links] <- Process.info(pid, [:registered_name, :links]) do
@@ -188,11 +190,11 @@ defmodule Netsplit.Steps.Stores do
   @spec registry(term) :: Journal.store()
   def registry(name), do: store(:registry, "the Registry", name)
 
-  defp store(kind, title, key), do: %{kind: kind, name: title <> head(key)}
+  defp store(kind, title, key), do: %{kind: kind, name: title <> name_suffix(key)}
 
-  defp head(key) when is_tuple(key) and key != {}, do: head(elem(key, 0))
-  defp head(key) when is_atom(key), do: " " <> without_serial(inspect(key))
-  defp head(_key), do: ""
+  defp name_suffix(key) when is_tuple(key) and key != {}, do: name_suffix(elem(key, 0))
+  defp name_suffix(key) when is_atom(key), do: " " <> without_serial(inspect(key))
+  defp name_suffix(_key), do: ""
 
   defp without_serial(name) do
     if :binary.last(name) in ?0..?9 or :binary.last(name) == ?",

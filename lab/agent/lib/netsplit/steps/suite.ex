@@ -41,7 +41,7 @@ defmodule Netsplit.Steps.Suite do
     send(task.pid, :compiled)
     Task.await(task, :infinity)
     Program.relink_tests()
-    Settings.keep()
+    Settings.save_helper_settings()
     # Defer the `after_suite` callbacks, which would clean up things that the reruns need.
     callbacks = Application.get_env(:ex_unit, :after_suite, [])
     Application.put_env(:ex_unit, :after_suite, [])
@@ -67,7 +67,7 @@ defmodule Netsplit.Steps.Suite do
         Enum.any?(Process.registered(), &String.ends_with?("#{&1}", "_meck"))
 
     if meck? or (patcher != nil and Process.alive?(patcher)),
-      do: Journal.spoil("its setup replaces code on one node only")
+      do: Journal.invalidate_run("its setup replaces code on one node only")
   end
 
   defp note(:test_finished, %{state: state, tags: tags} = test) do
@@ -105,8 +105,8 @@ defmodule Netsplit.Steps.Suite do
   defp message({:EXIT, _}, reason, _), do: Text.exit_reason(reason)
   defp message(kind, reason, stack), do: Text.failure(kind, reason, stack)
 
-  @spec again(String.t(), map) :: map
-  def again(id, placement) do
+  @spec rerun(String.t(), map) :: map
+  def rerun(id, placement) do
     {module, name, parameters, directory} = State.get({:known, id})
 
     State.put(:placement, placement)

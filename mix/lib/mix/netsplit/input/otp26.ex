@@ -41,7 +41,7 @@ defmodule Mix.Netsplit.Input.Otp26 do
           :ok
 
         {:input, first} ->
-          text = IO.iodata_to_binary([first | arrived(@chunks_per_packet)])
+          text = IO.iodata_to_binary([first | drain_input(@chunks_per_packet)])
           format = format || format_of(text)
           deliver.(encode(text, format))
           if text != "", do: :io.get_chars(:user, ~c"", length(String.to_charlist(text)))
@@ -50,11 +50,11 @@ defmodule Mix.Netsplit.Input.Otp26 do
     end
   end
 
-  defp arrived(0), do: []
+  defp drain_input(0), do: []
 
-  defp arrived(most) do
+  defp drain_input(most) do
     receive do
-      {:input, text} when text != "" -> [text | arrived(most - 1)]
+      {:input, text} when text != "" -> [text | drain_input(most - 1)]
     after
       0 -> []
     end

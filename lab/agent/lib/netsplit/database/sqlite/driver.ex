@@ -39,7 +39,7 @@ defmodule Netsplit.Database.SQLite.Driver do
   def callback(:connect, [options], original) do
     with {:ok, options} <- redirect(options),
          {:ok, state} <- original.(options),
-         do: {:ok, Locks.connected(state, options)}
+         do: {:ok, Locks.disable_busy_handler(state, options)}
   end
 
   def callback(:handle_execute, [query, _, options, state] = arguments, original) do

@@ -14,9 +14,9 @@ defmodule Netsplit.Database.SQLite.Locks do
   alias Netsplit.Database.SQLite.Query
   alias Netsplit.Race.{Pause, Probe, Statement}
 
-  @busy ["Database busy", "Database is busy", "database is locked"]
+  @busy_messages ["Database busy", "Database is busy", "database is locked"]
   @pool_size 10
-  @poll 5
+  @poll_ms 5
 
   @doc """
   Sets the pool size for a race: a paused statement keeps its connection, so a small pool would
@@ -31,8 +31,8 @@ defmodule Netsplit.Database.SQLite.Locks do
   end
 
   @doc "Disables the busy handler of a new connection during a race. Returns the updated state."
-  @spec connected(map, keyword) :: map
-  def connected(state, options) do
+  @spec disable_busy_handler(map, keyword) :: map
+  def disable_busy_handler(state, options) do
     if racing?() do
       own = %{timeout: options[:busy_timeout] || 2_000, single?: options[:netsplit_single]}
       Sqlite3.execute(state.db, "PRAGMA busy_timeout = 0")
@@ -50,7 +50,7 @@ defmodule Netsplit.Database.SQLite.Locks do
     case List.last(arguments) do
       %{__MODULE__ => %{timeout: timeout}} = state ->
         arguments = if name == :handle_begin, do: begin(hd(arguments), state), else: arguments
-        keep_handler_off(attempt(name, fn -> apply(original, arguments) end, timeout))
+        keep_handler_off(retry_while_busy(name, fn -> apply(original, arguments) end, timeout))
 
       _other ->
         apply(original, arguments)
@@ -76,27 +76,27 @@ defmodule Netsplit.Database.SQLite.Locks do
 
   defp begin(options, state), do: [options, state]
 
-  defp attempt(name, callback, timeout) do
+  defp retry_while_busy(name, callback, timeout) do
     reply = callback.()
 
     cond do
-      timeout <= 0 or not waits?(name, reply) ->
+      timeout <= 0 or not would_wait?(name, reply) ->
         reply
 
       pause(:blocked, "LOCK") ->
-        attempt(name, callback, timeout)
+        retry_while_busy(name, callback, timeout)
 
       true ->
-        Process.sleep(@poll)
-        attempt(name, callback, timeout - @poll)
+        Process.sleep(@poll_ms)
+        retry_while_busy(name, callback, timeout - @poll_ms)
     end
   end
 
-  defp waits?(name, {kind, %{message: message}, state})
-       when kind in [:error, :disconnect] and message in @busy,
+  defp would_wait?(name, {kind, %{message: message}, state})
+       when kind in [:error, :disconnect] and message in @busy_messages,
        do: name == :handle_commit or state.transaction_status == :idle or not has_read?(state.db)
 
-  defp waits?(_name, _reply), do: false
+  defp would_wait?(_name, _reply), do: false
 
   # Whether the open transaction has read, in which case SQLite does not wait for locks. A
   # checkpoint fails with this error in exactly those transactions.

@@ -8,7 +8,7 @@ defmodule Netsplit.Database.SQLite.Query do
   @typedoc "One connection's cache of prepared statements, most recently used first."
   @type prepared :: [{String.t(), reference}]
 
-  @most_prepared 16
+  @max_prepared 16
 
   @spec value(reference, String.t()) :: term
   def value(db, sql) do
@@ -25,7 +25,7 @@ defmodule Netsplit.Database.SQLite.Query do
   def value(db, sql, prepared) do
     with {:ok, statement} <- prepare(db, sql, prepared),
          {:ok, [[value]]} <- Sqlite3.fetch_all(db, statement) do
-      {value, Enum.take([{sql, statement} | List.keydelete(prepared, sql, 0)], @most_prepared)}
+      {value, Enum.take([{sql, statement} | List.keydelete(prepared, sql, 0)], @max_prepared)}
     else
       error -> {error, prepared}
     end

@@ -4,15 +4,15 @@ defmodule Netsplit.Drill.Script.Answers do
   these lists, so that `assert`, `refute` and `wait_until` can judge the answer of each node.
   """
 
-  @spec of_several([term]) :: [term]
-  def of_several(answers) do
+  @spec mark_per_node([term]) :: [term]
+  def mark_per_node(answers) do
     if answers == [] or not Enum.all?(answers), do: Process.put({__MODULE__, answers}, true)
     answers
   end
 
   @doc "Marks a single node's result, so that a list is not mistaken for per-node results."
-  @spec of_one(value) :: value when value: term
-  def of_one(answer) do
+  @spec mark_single(value) :: value when value: term
+  def mark_single(answer) do
     if falsy_somewhere?(answer), do: Process.put({__MODULE__, answer}, false)
     answer
   end

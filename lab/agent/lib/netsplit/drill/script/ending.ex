@@ -56,8 +56,8 @@ defmodule Netsplit.Drill.Script.Ending do
     raise_as(ending, kind, reason, stack)
   end
 
-  @spec noted(term) :: t | nil
-  def noted(reason) do
+  @spec recorded_ending(term) :: t | nil
+  def recorded_ending(reason) do
     case :ets.lookup(__MODULE__, reason) do
       [{_, ending}] -> ending
       [] -> nil
@@ -66,7 +66,7 @@ defmodule Netsplit.Drill.Script.Ending do
 
   @spec describe(kind, term, Exception.stacktrace()) :: t
   def describe(kind, reason, stack),
-    do: noted(reason) || classify(kind, reason, stack, %{line: line(stack)})
+    do: recorded_ending(reason) || classify(kind, reason, stack, %{line: line(stack)})
 
   defp classify(:exit, {reason, {module, _, _}}, stack, _site)
        when module in [Task, Task.Supervised] and reason != :timeout,

@@ -28,7 +28,7 @@ defmodule Netsplit.Drill.Script.Macros do
   end
 
   defmacro on(nodes, code, options \\ []) do
-    arguments = deferred(code, options, __CALLER__)
+    arguments = closure_arguments(code, options, __CALLER__)
     quote(do: Script.on(unquote(nodes), unquote_splicing(arguments)))
   end
 
@@ -39,13 +39,18 @@ defmodule Netsplit.Drill.Script.Macros do
            do: quote(do: wait_until(on(unquote(node), unquote(code))))
 
   defmacro wait_until(code, options) do
-    [closure | _] = arguments = deferred(code, options, __CALLER__)
-    requiring_node(quote(do: Script.wait_until(unquote_splicing(arguments))), closure, __CALLER__)
+    [closure | _] = arguments = closure_arguments(code, options, __CALLER__)
+
+    with_node_check(
+      quote(do: Script.wait_until(unquote_splicing(arguments))),
+      closure,
+      __CALLER__
+    )
   end
 
   # Adds a runtime check for a forgotten `on`. A condition that uses no variable, helper or step
   # cannot depend on any node.
-  defp requiring_node(check, condition, caller) do
+  defp with_node_check(check, condition, caller) do
     parts = Enum.to_list(Macro.prewalker(condition))
     modules = for {:., _, [{:__aliases__, _, _} = module, _]} <- parts, do: module
 
@@ -72,7 +77,7 @@ defmodule Netsplit.Drill.Script.Macros do
   defp uses_script?(_part, _caller), do: false
 
   # The closure, the options and the site of a step that takes an expression or a `do` block.
-  defp deferred(first, second, caller) do
+  defp closure_arguments(first, second, caller) do
     {code, options} =
       cond do
         block?(second) -> {body(second), first}
@@ -105,7 +110,7 @@ defmodule Netsplit.Drill.Script.Macros do
   end
 
   defp assertion(name, arguments, caller) do
-    call = ex_unit(name, arguments, caller)
+    call = assertion_call(name, arguments, caller)
     parts = Enum.to_list(Macro.prewalker(arguments))
 
     variables =
@@ -115,38 +120,39 @@ defmodule Netsplit.Drill.Script.Macros do
 
     # Showing variables on failure needs a `try`, which would hide those that a pattern binds.
     binds? = name not in [:assert, :refute] or Enum.any?(parts, &match?({:=, _, _}, &1))
-    call = if binds?, do: call, else: showing(variables, call)
+    call = if binds?, do: call, else: with_variables_on_failure(variables, call)
 
     call =
-      if name in [:assert, :refute], do: requiring_node(call, hd(arguments), caller), else: call
+      if name in [:assert, :refute], do: with_node_check(call, hd(arguments), caller), else: call
 
     quote(do: Script.held(unquote(call), unquote(caller.line)))
   end
 
-  defp ex_unit(name, [code | message] = arguments, caller) when name in [:assert, :refute] do
-    if explained?(code) do
-      remote(name, arguments, caller)
+  defp assertion_call(name, [code | message] = arguments, caller)
+       when name in [:assert, :refute] do
+    if ex_unit_explains?(code) do
+      ex_unit_call(name, arguments, caller)
     else
       arguments = [name, code, Macro.escape({name, [], [code]}) | message]
       {{:., [], [Script.Answers, :check]}, [line: caller.line], arguments}
     end
   end
 
-  defp ex_unit(name, arguments, caller), do: remote(name, arguments, caller)
+  defp assertion_call(name, arguments, caller), do: ex_unit_call(name, arguments, caller)
 
   # Whether to leave the assertion to ExUnit, which shows the operands of these forms and binds
   # the variables of a match.
-  defp explained?({{:., _, [_module, _function]}, _, _}), do: true
+  defp ex_unit_explains?({{:., _, [_module, _function]}, _, _}), do: true
 
-  defp explained?({name, _, [_, _]}) when is_atom(name),
+  defp ex_unit_explains?({name, _, [_, _]}) when is_atom(name),
     do: name == :match? or (name != :|> and Macro.operator?(name, 2))
 
-  defp explained?(_code), do: false
+  defp ex_unit_explains?(_code), do: false
 
-  defp remote(name, arguments, caller),
+  defp ex_unit_call(name, arguments, caller),
     do: {{:., [], [ExUnit.Assertions, name]}, [line: caller.line], arguments}
 
-  defp showing(variables, call) do
+  defp with_variables_on_failure(variables, call) do
     quote do
       try do
         unquote(call)

@@ -6,7 +6,9 @@ defmodule Netsplit.Drill.Script.Remote do
   @spec call(%{closure: String.t()}) :: map
   def call(%{closure: closure}) do
     caller = self()
-    {pid, monitor} = Evaluation.start(fn -> attempt(closure) end, fn -> linger(caller) end)
+
+    {pid, monitor} =
+      Evaluation.start(fn -> attempt(closure) end, fn -> stay_alive_if_needed(caller) end)
 
     receive do
       {^pid, {:ok, result}} -> describe(result)
@@ -19,8 +21,8 @@ defmodule Netsplit.Drill.Script.Remote do
   def evaluate(closure), do: with(inner when is_function(inner, 0) <- closure.(), do: inner.())
 
   @doc "Whether the calling process runs the closure of an `on`."
-  @spec inside?() :: boolean
-  def inside?, do: Process.get(__MODULE__, false)
+  @spec inside_on?() :: boolean
+  def inside_on?, do: Process.get(__MODULE__, false)
 
   @spec encode(term) :: String.t()
   def encode(term), do: Base.encode64(:erlang.term_to_binary(term))
@@ -45,7 +47,7 @@ defmodule Netsplit.Drill.Script.Remote do
 
   # Keeps the process alive if it has links, locks, registrations or tables that would die with
   # it.
-  defp linger(caller) do
+  defp stay_alive_if_needed(caller) do
     Process.flag(:trap_exit, true)
     [links: links, monitored_by: monitors] = Process.info(self(), [:links, :monitored_by])
     owns_table? = Enum.any?(:ets.all(), &(:ets.info(&1, :owner) == self()))

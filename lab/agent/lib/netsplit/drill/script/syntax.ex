@@ -5,27 +5,43 @@ defmodule Netsplit.Drill.Script.Syntax do
   alias Netsplit.Source
 
   @unit_ms %{"ms" => 1, "s" => 1_000, "m" => 60_000, "h" => 3_600_000}
-  @named_ms [millisecond: 1, second: 1_000, minute: 60_000, hour: 3_600_000, day: 86_400_000]
-  @take_nodes [:cut, :on, :kill, :stop, :restart, :freeze, :thaw, :shift_clock, :node_name]
+  @keyword_unit_ms [
+    millisecond: 1,
+    second: 1_000,
+    minute: 60_000,
+    hour: 3_600_000,
+    day: 86_400_000
+  ]
+  @steps_taking_nodes [
+    :cut,
+    :on,
+    :kill,
+    :stop,
+    :restart,
+    :freeze,
+    :thaw,
+    :shift_clock,
+    :node_name
+  ]
 
   @spec read(Macro.t(), pos_integer) :: map
   def read(body, line) do
-    code = Macro.postwalk({:__block__, [], Source.forms(body)}, &statements/1)
+    code = Macro.postwalk({:__block__, [], Source.forms(body)}, &rewrite_statements/1)
     # Append `:ok`, because a tail call would leave no line in the stack trace.
     source = Source.source({:__block__, [], [code, :ok]}, line)
     %{expression: %{source | text: "steps", line: line}}
   end
 
-  defp statements({:__block__, meta, forms}),
-    do: {:__block__, meta, Enum.map(forms, &statement/1)}
+  defp rewrite_statements({:__block__, meta, forms}),
+    do: {:__block__, meta, Enum.map(forms, &rewrite_statement/1)}
 
-  defp statements({:do, {:=, _, _} = form}), do: {:do, statement(form)}
-  defp statements(other), do: other
+  defp rewrite_statements({:do, {:=, _, _} = form}), do: {:do, rewrite_statement(form)}
+  defp rewrite_statements(other), do: other
 
-  defp statement({:heal, meta, nil}), do: {:heal, meta, []}
+  defp rewrite_statement({:heal, meta, nil}), do: {:heal, meta, []}
 
   # `:ok = on(…)` and `[leader] = …` fail as assertions do, so they count as such.
-  defp statement({:=, meta, [pattern, _]} = match) do
+  defp rewrite_statement({:=, meta, [pattern, _]} = match) do
     expects? = &(is_atom(&1) or is_number(&1) or is_binary(&1) or match?({:^, _, _}, &1))
 
     if is_list(pattern) or Enum.any?(Macro.prewalker(pattern), expects?),
@@ -33,17 +49,17 @@ defmodule Netsplit.Drill.Script.Syntax do
       else: match
   end
 
-  defp statement(other), do: other
+  defp rewrite_statement(other), do: other
 
   @doc """
   Adds the import of the step macros to a parsed file that has `steps`, and records which nodes
   each script mentions.
   """
-  @spec link(map) :: map
-  def link(%{prelude: prelude, blocks: drills} = file) do
+  @spec import_steps(map) :: map
+  def import_steps(%{prelude: prelude, blocks: drills} = file) do
     if Enum.any?(drills, & &1[:steps]) do
       forms = prelude |> Source.quoted("") |> Source.forms() |> Enum.reject(&imports_ex_unit?/1)
-      own = Enum.flat_map(forms, &defined/1)
+      own = Enum.flat_map(forms, &defined_functions/1)
 
       code =
         quote do
@@ -53,33 +69,35 @@ defmodule Netsplit.Drill.Script.Syntax do
         end
 
       prelude = %{prelude | quoted: Source.source(code, 1).quoted}
-      %{prelude: prelude, blocks: Enum.map(drills, &with_needs(&1, forms))}
+      %{prelude: prelude, blocks: Enum.map(drills, &put_requirements(&1, forms))}
     else
       file
     end
   end
 
-  def link(error), do: error
+  def import_steps(error), do: error
 
   defp imports_ex_unit?(form),
     do: match?({:import, _, [{:__aliases__, _, [:ExUnit, :Assertions]} | _]}, form)
 
-  defp defined({kind, meta, [{:when, _, [head | _]} | _]}), do: defined({kind, meta, [head]})
+  defp defined_functions({kind, meta, [{:when, _, [head | _]} | _]}),
+    do: defined_functions({kind, meta, [head]})
 
-  defp defined({kind, _, [{name, _, parameters} | _]}) when kind in [:def, :defp] do
+  defp defined_functions({kind, _, [{name, _, parameters} | _]}) when kind in [:def, :defp] do
     parameters = List.wrap(parameters)
     required = Enum.count(parameters, &(not match?({:\\, _, _}, &1)))
     for arity <- required..length(parameters), do: {name, arity}
   end
 
-  defp defined(_form), do: []
+  defp defined_functions(_form), do: []
 
-  defp with_needs(%{steps: %{expression: source}} = drill, prelude) do
-    own = prelude |> Enum.flat_map(&defined/1) |> Keyword.keys()
+  defp put_requirements(%{steps: %{expression: source}} = drill, prelude) do
+    own = prelude |> Enum.flat_map(&defined_functions/1) |> Keyword.keys()
     code = Macro.prewalk(Source.quoted(source, ""), &unpipe/1)
 
     mentions =
-      for {name, meta, [first | _] = arguments} when name in @take_nodes <- Macro.prewalker(code),
+      for {name, meta, [first | _] = arguments} when name in @steps_taking_nodes <-
+            Macro.prewalker(code),
           name not in own,
           node when is_atom(node) <- List.flatten(if name == :cut, do: arguments, else: [first]),
           do: %{node: Atom.to_string(node), line: meta[:line]}
@@ -88,7 +106,7 @@ defmodule Netsplit.Drill.Script.Syntax do
     %{drill | steps: Map.merge(drill.steps, %{mentions: mentions, shiftsClock: clock?})}
   end
 
-  defp with_needs(drill, _prelude), do: drill
+  defp put_requirements(drill, _prelude), do: drill
 
   defp unpipe({:|>, _, [first, {name, meta, rest}]}) when is_list(rest),
     do: {name, meta, [first | rest]}
@@ -120,7 +138,7 @@ defmodule Netsplit.Drill.Script.Syntax do
   end
 
   def milliseconds([{unit, count}]) when is_integer(count) do
-    Enum.find_value(@named_ms, fn {name, ms} ->
+    Enum.find_value(@keyword_unit_ms, fn {name, ms} ->
       if unit in [name, :"#{name}s"], do: milliseconds(count * ms)
     end)
   end

@@ -12,10 +12,10 @@ defmodule Netsplit.Record.Fakes.Functions do
 
   # A module that implements a behaviour of these frameworks is application code, never a fake.
   @frameworks ~w(Ecto Plug Phoenix Oban Ash Spark Absinthe)
-  @parts [__schema__: 1, __adapter__: 0, __mock_for__: 0, __protocol__: 1, spark_is: 0]
+  @non_fake_exports [__schema__: 1, __adapter__: 0, __mock_for__: 0, __protocol__: 1, spark_is: 0]
   @lifecycle ~w(start start_link stop init terminate code_change handle_call handle_cast handle_info
                 handle_continue behaviour_info)a
-  @standard [:elixir, :stdlib, :crypto, :logger, :decimal]
+  @pure_applications [:elixir, :stdlib, :crypto, :logger, :decimal]
   @stateful [Process, Application, System, File, :application]
 
   @doc "Returns the functions that may imitate a provider. Schemas, plugs and the like have none."
@@ -27,26 +27,35 @@ defmodule Netsplit.Record.Fakes.Functions do
 
     names =
       cond do
-        Modules.web?(%{exports: exports}) or Enum.any?(@parts, &(&1 in exports)) -> []
-        Enum.any?(behaviours, &(hd(String.split(inspect(&1), ".")) in @frameworks)) -> []
-        {:__ex_unit__, 0} in exports -> Enum.flat_map(behaviours, & &1.behaviour_info(:callbacks))
-        true -> for {f, _} = one <- exports, Modules.plain?(f), f not in @lifecycle, do: one
+        Modules.web?(%{exports: exports}) or Enum.any?(@non_fake_exports, &(&1 in exports)) ->
+          []
+
+        Enum.any?(behaviours, &(hd(String.split(inspect(&1), ".")) in @frameworks)) ->
+          []
+
+        {:__ex_unit__, 0} in exports ->
+          Enum.flat_map(behaviours, & &1.behaviour_info(:callbacks))
+
+        true ->
+          for {f, _} = one <- exports, Modules.ordinary_name?(f), f not in @lifecycle, do: one
       end
 
     for [_ | _] <- [names],
         {:ok, forms} <- [Netsplit.Rewrite.forms(beam)],
         {:function, _, name, arity, clauses} <- forms,
         {name, arity} in names do
-      uses = for {m, f} <- Modules.remote_calls(forms, {name, arity}), do: use_of(m, f, module)
+      uses =
+        for {m, f} <- Modules.remote_calls(forms, {name, arity}), do: call_effect(m, f, module)
+
       only_ok? = Enum.all?(clauses, &match?({:atom, _, :ok}, List.last(elem(&1, 4))))
       pure? = Enum.all?(uses, &is_nil/1)
       {{name, arity}, %{acts?: :acts in uses, pure?: pure?, only_ok?: only_ok?}}
     end
   end
 
-  defp use_of(module, :__struct__, module), do: nil
+  defp call_effect(module, :__struct__, module), do: nil
 
-  defp use_of(module, name, _fake) do
+  defp call_effect(module, name, _fake) do
     cond do
       Operations.hook(module, name) == :shared ->
         if Operations.describe(module, name, []).effect == :read, do: :reads, else: :acts
@@ -57,7 +66,7 @@ defmodule Netsplit.Record.Fakes.Functions do
       module in @stateful or {module, name} == {:erlang, :get} ->
         if module == File, do: :acts, else: :reads
 
-      module == :erlang or Application.get_application(module) in @standard ->
+      module == :erlang or Application.get_application(module) in @pure_applications ->
         nil
 
       true ->

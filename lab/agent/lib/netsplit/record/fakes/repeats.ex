@@ -33,13 +33,13 @@ defmodule Netsplit.Record.Fakes.Repeats do
   def try_all(samples) do
     for {{module, _, _} = key, sample} <- samples,
         others = for({{^module, _, _} = other, one} <- samples, other != key, do: {other, one}),
-        found <- apart(fn -> twice(key, sample, others) end),
+        found <- run_isolated(fn -> call_twice(key, sample, others) end),
         reduce: %{} do
       all -> Map.merge(all, Map.new([found]), fn _, x, y -> if x == :lock, do: x, else: y end)
     end
   end
 
-  defp twice({module, name, _} = key, %{arguments: arguments, state: before}, others) do
+  defp call_twice({module, name, _} = key, %{arguments: arguments, state: before}, others) do
     with {state} <- before do
       unless Process.whereis(module), do: Fake.start(module)
       :sys.replace_state(module, fn _ -> state end, @timeout)
@@ -73,7 +73,7 @@ defmodule Netsplit.Record.Fakes.Repeats do
     _ -> false
   end
 
-  defp apart(experiment) do
+  defp run_isolated(experiment) do
     {pid, monitor} =
       spawn_monitor(fn ->
         try do

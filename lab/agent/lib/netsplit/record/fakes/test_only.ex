@@ -8,19 +8,19 @@ defmodule Netsplit.Record.Fakes.TestOnly do
   true if they select another implementation of its behaviour, if its name contains Fake, Stub or
   Mock, or if neither `config.exs` nor other code mentions it.
   """
-  @spec only?(module, [Modules.t()]) :: boolean
-  def only?(module, own) do
+  @spec test_only?(module, [Modules.t()]) :: boolean
+  def test_only?(module, own) do
     directory = Path.dirname(Path.expand(Mix.Project.config()[:config_path]))
     [common | production] = for name <- ~w(config prod runtime), do: "#{directory}/#{name}.exs"
-    selected? = fn one -> Enum.any?(production, &names?(&1, one)) end
+    selected? = fn one -> Enum.any?(production, &mentions?(&1, one)) end
     {[%{path: path}], others} = Enum.split_with(own, &(&1.module == module))
 
     cond do
       selected?.(module) -> false
-      Enum.any?(siblings(module, others), selected?) -> true
+      Enum.any?(other_implementations(module, others), selected?) -> true
       inspect(module) =~ ~r/(Fake|Stub|Mock)(?![a-z])/ -> true
-      names?(common, module) -> false
-      true -> not Enum.any?(sources(others) -- [path], &names?(&1, module))
+      mentions?(common, module) -> false
+      true -> not Enum.any?(sources(others) -- [path], &mentions?(&1, module))
     end
   end
 
@@ -28,7 +28,7 @@ defmodule Netsplit.Record.Fakes.TestOnly do
   defp sources(modules),
     do: for(%{path: path} = one <- modules, {:start, 2} not in one.exports, uniq: true, do: path)
 
-  defp siblings(module, others) do
+  defp other_implementations(module, others) do
     own = Enum.filter(behaviours(module), fn name -> Enum.any?(others, &(&1.module == name)) end)
 
     for [behaviour | _] <- [own],
@@ -42,13 +42,13 @@ defmodule Netsplit.Record.Fakes.TestOnly do
     do: module.module_info(:attributes) |> Keyword.get_values(:behaviour) |> Enum.concat()
 
   # Whether the file mentions the module. Any suffix of the name counts, because of aliases.
-  defp names?(file, module) do
+  defp mentions?(file, module) do
     parts = String.split(inspect(module), ".")
 
     case File.read(file) do
       {:ok, text} ->
         String.contains?(text, List.last(parts)) and
-          Enum.any?(Log.once({:names, file}, fn -> names(text) end), &:lists.suffix(&1, parts))
+          Enum.any?(Log.memoize({:names, file}, fn -> names(text) end), &:lists.suffix(&1, parts))
 
       {:error, _} ->
         false
