@@ -13,6 +13,7 @@ import { provingCommands } from '../../test/proofs/list';
 import { root } from '../root';
 import { cliPage } from './cli-page';
 import { designPage } from './design-page';
+import { fileSyntaxSource } from './file-syntax';
 import { formatted } from './formatted';
 import { namesSource } from './known-names';
 import { lists } from './lists';
@@ -41,6 +42,7 @@ const files = new Map<string, string>([
   ...promptFiles().map(([name, text]) => [`client/prompts/${name}`, text] as const),
   ...[...pages].map(([file, page]) => [file, wrapped(page)] as const),
   ['cli/src/options/known-names.json', formatted('names.json', namesSource())],
+  ['cli/src/lab/file-syntax.json', formatted('syntax.json', fileSyntaxSource())],
   ['snippets/elixir.code-snippets', formatted('snippets.json', snippetsFile(snippets))],
   ['package.json', withSetting(read('package.json') ?? '')],
   ['client/netsplit.schema.json', formatted('client/netsplit.schema.json', schema())],

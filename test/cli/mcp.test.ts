@@ -1,7 +1,7 @@
 /** `netsplit mcp` as an assistant has it: through the client of the protocol's own SDK. */
 
 import assert from 'node:assert/strict';
-import { symlinkSync } from 'node:fs';
+import { readFileSync, symlinkSync } from 'node:fs';
 import { homedir } from 'node:os';
 import path from 'node:path';
 import test, { type TestContext } from 'node:test';
@@ -9,10 +9,16 @@ import { Client } from '@modelcontextprotocol/sdk/client/index.js';
 import { StdioClientTransport } from '@modelcontextprotocol/sdk/client/stdio.js';
 import { InMemoryTransport } from '@modelcontextprotocol/sdk/inMemory.js';
 import type { Transport } from '@modelcontextprotocol/sdk/shared/transport.js';
+import { flagOf, flagsOf, schemas } from '../../cli/src/assistant/arguments';
 import { serve } from '../../cli/src/assistant/server';
+import { inToolWords, withToolWording } from '../../cli/src/assistant/wording';
+import { flagsOfCommands } from '../../cli/src/options/known-names';
+import { labRules } from '../../core/lint/lab-rules';
 import { rules } from '../../core/rules/index';
 import { kinds } from '../../design/decide/kinds/index';
+import { probeScript } from '../../doctor/probe/script';
 import { umbrella } from '../support/design-project';
+import { messagesIn } from '../support/messages';
 import { bundle, clean, directory, elapsed, mix, netsplit, repository, write } from './netsplit';
 
 interface Answer {
@@ -68,27 +74,34 @@ test('check leaves out the baseline of .netsplit.json, and says so', async (t) =
   const cwd = directory(t, { 'lib/a.ex': elapsed, '.netsplit.json': '{ "baseline": "known.json" }' });
   await netsplit(['check', '--write-baseline', 'known.json'], { cwd });
   const { call } = await connect(t, cwd);
-  assert.match((await call('check')).text, /^No findings in 1 file\.\nThe baseline hides 1 finding/);
+  assert.match((await call('check')).text, /^No findings in 1 file\.\nThe baseline hides 1 finding; see `noBaseline`/);
+  assert.match((await call('check', { noBaseline: true })).text, /^lib\/a\.ex:5: /);
 });
 
-test('without --allow-run, race and drill cannot be called', async (t) => {
-  const { call } = await connect(t, directory(t, { 'mix.exs': mix }));
-  for (const tool of ['race', 'drill']) {
+test('without --allow-run, nothing runs, and the assistant learns how the user allows it', async (t) => {
+  const { client, call } = await connect(t, directory(t, { 'mix.exs': mix }));
+  assert.ok(Buffer.byteLength(client.getInstructions() ?? '') <= 2048, 'some clients truncate longer instructions');
+  for (const text of [client.getInstructions(), (await call('explain_rule', { rule: 'drill-file' })).text])
+    assert.match(text ?? '', /are off, .+ consent.+netsplit\.mcp\.allowRun.+--allow-run/);
+  for (const tool of ['race', 'drill', 'verify']) {
     const { text, failed } = await call(tool, { setup: ':ok' });
     assert.ok(failed);
     assert.match(text, new RegExp(`Tool ${tool} not found`));
   }
 });
 
-test('with --allow-run there are race and drill, which say that they run code', async (t) => {
+test('with --allow-run there are race, drill and verify, which say that they run code', async (t) => {
   const root = directory(t, { 'mix.exs': mix, 'lib/a.ex': elapsed });
   const { client, call } = await start(t, directory(t, {}), ['--allow-run', root]);
   assert.match((await call('check')).text, /^lib\/a\.ex:5: /);
   const { tools } = await client.listTools();
+  assert.doesNotMatch(client.getInstructions() ?? '', /are off/);
+  assert.doesNotMatch(JSON.stringify(tools), /--[a-z]/);
+  assert.match(JSON.stringify(tools), /kill-in-cut: During a cut.+demands a takeover/);
   const running = tools.filter(({ annotations }) => !annotations?.readOnlyHint);
   assert.deepEqual(
     running.map(({ name }) => name),
-    ['race', 'drill'],
+    ['race', 'drill', 'verify'],
   );
   for (const { name, annotations, description = '' } of running) {
     assert.deepEqual([annotations?.destructiveHint, annotations?.openWorldHint], [true, true]);
@@ -97,17 +110,17 @@ test('with --allow-run there are race and drill, which say that they run code', 
   }
 });
 
-test('race and drill refuse bad arguments before anything runs', async (t) => {
+test('race, drill and verify refuse bad arguments before anything runs', async (t) => {
   const elsewhere = directory(t, { 'mix.exs': mix, 'a.race.exs': '' });
   const root = directory(t, { 'mix.exs': mix });
   symlinkSync(path.join(elsewhere, 'a.race.exs'), path.join(root, 'link.race.exs'));
   const { call } = await start(t, root, ['--allow-run']);
   for (const [args, expected] of [
-    [{}, /no race files/],
-    [{ calls: [':ok'], fromTests: true }, /`calls` cannot be combined/],
+    [{}, /no race files.+Use `fromTests`, or name the calls with `calls`/],
+    [{ calls: [':ok'], fromTests: true }, /`fromTests`.+`calls`/],
     [{ since: 'HEAD' }, /`since` requires `fromTests`/],
     [{ fromTests: true, since: 'HEAD' }, /not in a git repository/],
-    [{ setup: 'x = 1' }, /require `calls`/],
+    [{ setup: 'x = 1' }, /`setup` requires `calls`/],
     [{ calls: [':ok'], timeBudget: 0 }, /timeBudget/],
     [{ path: elsewhere }, /outside of the project/],
     [{ path: 'mix.exs' }, /not a directory/],
@@ -120,13 +133,16 @@ test('race and drill refuse bad arguments before anything runs', async (t) => {
   }
   for (const [args, expected] of [
     [{ scenarios: ['cutt'] }, /"cut"/],
-    [{ nodes: 4, split: [3, 2] }, /has 5 nodes/],
+    [{ nodes: 4, split: [3, 2] }, /`split: \[3,2\]` has 5 nodes, but `nodes` is 4/],
+    [{ always: 'true', eventually: 'true' }, /`always` and `eventually` have the same/],
+    [{ copy: [elsewhere] }, /outside of the project/],
     [{ path: elsewhere }, /outside of the project/],
   ] as const) {
     const { text, failed } = await call('drill', args);
     assert.ok(failed, text);
     assert.match(text, expected);
   }
+  assert.match((await call('verify')).text, /keep it with `race` with `fromTests: true, save: true` or `drill` with `save`/);
 });
 
 test('check answers for the files as they are now', async (t) => {
@@ -189,6 +205,7 @@ test('answers are short, on projects with many findings and for every rule', asy
     const { text } = await call('review_cluster');
     for (const title of ['Consistency model', 'Clustering strategy', 'Failure modes', 'Split-brain risk', 'Recommendations'])
       assert.ok(text.includes(`## ${title}\n`), title);
+    assert.match(text, /More: `review_cluster` with `evidence`/);
     assert.ok(wordsOf(text) <= 400, `review of ${example}: ${wordsOf(text)} words`);
   }
   const { call } = await connect(t, directory(t, {}));
@@ -257,9 +274,9 @@ test('check shows the suggestions of a finding as diffs', async (t) => {
   );
 });
 
-test('check names the command that designs an election anew', async (t) => {
+test('check names the call that designs an election anew', async (t) => {
   const { call } = await connect(t, directory(t, umbrella));
-  assert.match((await call('check')).text, /\n {2}Design: netsplit decide --kind leader --name Shop\.Leader --project apps\/shop$/m);
+  assert.match((await call('check')).text, /\n {2}Design: `decide` with `kind: "leader"`$/m);
 });
 
 test('doctor reads text, a log inside the project, or only the project', async (t) => {
@@ -279,4 +296,105 @@ test('doctor reads text, a log inside the project, or only the project', async (
       failed: true,
     });
   assert.deepEqual(await call('doctor', { text: ' ' }), { text: 'The log is empty.', failed: true });
+});
+
+test('the review has its evidence, and doctor its probe', async (t) => {
+  const { call } = await connect(t, path.resolve('examples/election'));
+  const { text } = await call('review_cluster', { evidence: true });
+  assert.match(text, /## In a partition/);
+  assert.doesNotMatch(text, /netsplit [a-z]/);
+  assert.equal((await call('doctor', { probe: true })).text, probeScript);
+});
+
+test('each argument of a run is a flag of its command', () => {
+  for (const tool of ['race', 'drill', 'verify'] as const)
+    assert.deepEqual(
+      Object.keys(schemas[tool].shape).filter((name) => !flagsOfCommands[tool]?.includes(flagOf(name))),
+      ['files'],
+    );
+  assert.deepEqual(flagsOf({ tests: false, offline: true, save: false, split: [3, 2], nodeNames: ['a@x', 'b@x'], rootCause: '--fix' }), [
+    '--no-tests',
+    '--offline',
+    '--split=3,2',
+    '--node-name=a@x',
+    '--node-name=b@x',
+    '--root-cause=--fix',
+  ]);
+  assert.deepEqual(flagsOf({ tests: true, setup: '' }), []);
+});
+
+test('advice names tools and arguments', () => {
+  for (const [tool, text, expected] of [
+    ['drill', 'Use --settle to wait longer.', 'Use `settle` to wait longer.'],
+    ['drill', 'Try --scenario boot-together --repeat 10.', 'Try `scenarios: ["boot-together"], repeat: 10`.'],
+    ['race', 'Use --node-name a@x.y --node-name b@x.y --nodes 2, or not.', 'Use `nodeNames: ["a@x.y","b@x.y"], nodes: 2`, or not.'],
+    [
+      'race',
+      "Or: netsplit race --call 'A.put(1, 2)' --observe 'A.get()'.",
+      'Or: `race` with `calls: ["A.put(1, 2)"], observe: "A.get()"`.',
+    ],
+    ['race', '3 more, which --format json lists.', '3 more.'],
+    ['race', 'Use --database-host db.local.', 'Use --database-host db.local (only on the user’s command line).'],
+    ['verify', '`--no-tests` verifies without.', '`tests: false` verifies without.'],
+    ['verify', 'Race it with --call.', 'Race it with `race` with `calls`.'],
+    ['check', 'See `netsplit explain pg-misuse`.', 'See `explain_rule` with `rule: "pg-misuse"`.'],
+  ] as const)
+    assert.equal(inToolWords(text, tool), expected);
+});
+
+test('the user’s text and the flags of other programs are not reworded', () => {
+  for (const text of [
+    'Run `mix shop.seed --repeat 3`, with `--sname` or --constructor.',
+    '"uses \\" --nodes and `netsplit race`" was never true.',
+    'The setup fails.\n\n    Pass --nodes 3.',
+    '```elixir\n# `netsplit drill` --nodes\n```',
+    'a--nodes',
+    'all --nodes raised.',
+  ])
+    assert.equal(inToolWords(text, 'drill', { always: 'all --nodes' }), text);
+  const text = 'Use --settle.';
+  const quoted = { name: text, message: text, steps: [{ text }], edits: [{ after: text }], details: [`It crashed: ${text}`] };
+  assert.deepEqual(
+    withToolWording({ ...quoted, reasons: [{ message: text }] }, (each) => inToolWords(each, 'drill')),
+    { ...quoted, reasons: [{ message: 'Use `settle`.' }] },
+  );
+});
+
+test('each flag that the lab advises has an argument, unless it is the user’s decision or formats output', () => {
+  const left = messagesIn('lab').flatMap(({ file, text }) => {
+    const tool = (['verify', 'race'] as const).find((name) => file.includes(name)) ?? 'drill';
+    const flags = text.includes(' ') ? (inToolWords(text, tool).match(/(?<=--)[a-z-]+/g) ?? []) : [];
+    return flags.filter((flag) => flagsOfCommands[tool]?.includes(flag));
+  });
+  assert.deepEqual([...new Set(left)].sort(), ['database-host', 'explore-list', 'history']);
+});
+
+test('no explanation names a command that has a tool', async (t) => {
+  const { call } = await connect(t, directory(t, {}));
+  for (const rule of [...[...rules, ...labRules].map(({ id }) => id), 'race-file', 'drill-file'])
+    assert.doesNotMatch(
+      (await call('explain_rule', { rule })).text,
+      /netsplit\s(?:race|drill|verify|review|decide|doctor|check`)|--(?:settle|observe|save)/,
+    );
+});
+
+test('the syntax topics have every keyword that the parsers name', async (t) => {
+  const cwd = directory(t, {});
+  const { call } = await connect(t, cwd);
+  for (const kind of ['race', 'drill']) {
+    const parser = readFileSync(`lab/agent/lib/netsplit/${kind}/${kind}_file.ex`, 'utf8');
+    const keywords = messagesIn(`lab/agent/lib/netsplit/${kind}`)
+      .filter(({ file }) => file.endsWith('_file.ex'))
+      .flatMap(({ text }) => text.match(/(?<=`)[a-z_]+/g) ?? []);
+    keywords.push(...(parser.match(/(?<=defp value\(\{:)\w+/g) ?? []));
+    assert.ok(keywords.includes('accept_unavailable'));
+    const topic = `${kind}-file`;
+    for (const text of [(await call('explain_rule', { rule: topic })).text, (await netsplit(['explain', topic], { cwd })).stdout]) {
+      assert.deepEqual(
+        keywords.filter((keyword) => !new RegExp(`\\b${keyword}\\b`).test(text)),
+        [],
+      );
+      assert.doesNotMatch(text, /As the flags|\.md/);
+    }
+  }
 });

@@ -1,12 +1,13 @@
-/** The MCP tools `race` and `drill` on real nodes, through the client of the protocol's own SDK. */
+/** The MCP tools `race`, `drill` and `verify` on real nodes, through the client of the protocol's own SDK. */
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
-import { cpSync } from 'node:fs';
+import { cpSync, readFileSync } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';
 import path from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { Client } from '@modelcontextprotocol/sdk/client/index.js';
 import { StdioClientTransport } from '@modelcontextprotocol/sdk/client/stdio.js';
+import { git, netsplit, write } from '../cli/netsplit';
 import { labEnv, temporaryDirectory } from '../support/lab';
 import { descendantsOf, untilEnded } from '../support/lab-cli';
 
@@ -14,20 +15,20 @@ const root = temporaryDirectory();
 cpSync('examples/polls', path.join(root, 'polls'), { recursive: true });
 cpSync('test/fixtures/cli/drill', path.join(root, 'ledger'), { recursive: true });
 
-async function connect(t: TestContext) {
+async function connect(t: TestContext, cwd = root) {
   const args = [path.resolve('dist/cli.js'), 'mcp', '--allow-run'];
-  const transport = new StdioClientTransport({ command: process.execPath, args, cwd: root, env: labEnv as Record<string, string> });
+  const transport = new StdioClientTransport({ command: process.execPath, args, cwd, env: labEnv as Record<string, string> });
   const client = new Client({ name: 'test', version: '1.0.0' });
   await client.connect(transport);
   t.after(() => client.close());
   const tool =
-    (name: string, directory: string) =>
+    (name: string, directory?: string) =>
     async (request: object, options: Parameters<Client['callTool']>[2] = {}) => {
       const call = { name, arguments: { path: directory, ...request } };
       const { content, isError } = await client.callTool(call, undefined, { timeout: 600_000, ...options });
       return { text: (content as { text: string }[])[0]?.text ?? '', failed: isError === true };
     };
-  return { client, race: tool('race', 'polls'), drill: tool('drill', 'ledger'), pid: transport.pid as number };
+  return { client, tool, race: tool('race', 'polls'), drill: tool('drill', 'ledger'), pid: transport.pid as number };
 }
 
 const setup = 'poll = Polls.open(["tabs"])';
@@ -47,9 +48,13 @@ test('a race is answered briefly with its steps, after progress', async (t) => {
   assert.match(messages.join('\n'), /This runs the application in [\s\S]*Starting two nodes/);
 });
 
-test('race files run', async (t) => {
+test('a race file that passes says what the calls returned, on nodes of the given names', async (t) => {
   const { race } = await connect(t);
-  assert.match((await race({ files: ['test/netsplit/polls.race.exs:3'] })).text, /^lib\/polls\/tally\.ex:23: error/);
+  const file = `race "reads" do\n  setup do\n    :"one@127.0.0.1" = node()\n    ${setup}\n  end\n  a Polls.vote(poll, "tabs")\n  b Polls.votes(poll, "tabs")\nend\n`;
+  write(root, { 'polls/reads.race.exs': file });
+  const { text } = await race({ files: ['reads.race.exs:1'], offline: true, nodeNames: ['one@127.0.0.1', 'two@127.0.0.1'] });
+  assert.match(text, /^No findings.+\nPassed: reads\. One after the other, a returned :ok and b /s);
+  assert.doesNotMatch(text, /--[a-z]/);
 });
 
 test('a run that cannot tell is an error with the cause', async (t) => {
@@ -66,14 +71,64 @@ test('a drill is answered briefly with its steps and what was watched, after pro
   const { drill } = await connect(t);
   const messages: string[] = [];
   const { text, failed } = await drill(
-    { scenarios: ['kill'], nodes: 2, settle: 3 },
+    { scenarios: ['kill'], nodes: 2, settle: 3, always: 'Node.alive?()', save: true },
     { onprogress: ({ message = '' }) => messages.push(message) },
   );
   assert.ok(!failed, text);
   assert.match(text, /^lib\/ledger\/book\.ex:8: error\[drill-process-lost\] .+\n {2}In kill, 1 of 1 runs:\n/);
-  assert.match(text, /s a is killed.+\n1 finding\. Scenarios: 1 failed\.\nkill failed\.\nWatched/s);
-  assert.ok(text.split(/\s+/).length <= 200, text);
+  assert.match(text, /s a is killed.+\n1 finding\. Scenarios: 1 failed\.\n.*kill failed\.\nWatched/s);
+  assert.match(text, /Use `settle` to wait longer/);
+  const [, saved = ''] = /^saved (.+)\.$/m.exec(text) ?? assert.fail(text);
+  assert.match(readFileSync(path.join(root, 'ledger', saved), 'utf8'), /always.+Node\.alive\?/);
+  assert.ok(text.split(/\s+/).length <= 230, text);
   assert.match(messages.join('\n'), /This runs the application in .+Scenario 1 of 1, a is killed/s);
+});
+
+test('steps that pass say what their calls returned', async (t) => {
+  const { drill } = await connect(t);
+  write(root, {
+    'ledger/peers.drill.exs':
+      'version 4\ndrill "peers" do\n  nodes 2\n  steps do\n    assert on(:b, length(Node.list())) == 1\n  end\nend\n',
+  });
+  assert.match(
+    (await drill({ files: ['peers.drill.exs'] })).text,
+    /steps passed\.\n.*line 5, on b: length\(Node\.list\(\)\) returned 1\n/s,
+  );
+});
+
+test('from the prompt to a verified fix of examples/election', async (t) => {
+  const cwd = temporaryDirectory();
+  cpSync('examples/election', cwd, { recursive: true });
+  git(cwd, 'init', '-q');
+  git(cwd, 'add', '.');
+  git(cwd, 'commit', '-q', '-m', 'Elect without a quorum');
+  const { client, tool } = await connect(t, cwd);
+  const prompt = await client.getPrompt({ name: 'investigate', arguments: { symptom: 'sometimes we have two leaders' } });
+  for (const words of ['sometimes we have two leaders', 'review_cluster', 'drill-file', 'offline', 'verify', 'rootCause'])
+    assert.ok(JSON.stringify(prompt.messages).includes(words), words);
+  assert.match((await tool('review_cluster')({})).text, /lib\/election\/leader\.ex/);
+  assert.match((await tool('explain_rule')({ rule: 'drill-file' })).text, /^# Drill files.+at_most_one/s);
+
+  const run = { files: ['test/netsplit/election.drill.exs'], scenarios: ['cut'], offline: true };
+  const { text: failure } = await tool('drill')(run);
+  assert.match(failure, /error\[drill-invariant-broken\] .*leader.+\n1 finding\./s);
+  const [, place = ''] = /Possible cause: election-without-quorum at (\S+);/.exec(failure) ?? assert.fail(failure);
+  assert.match((await tool('check')({})).text, /election-without-quorum.+\n {2}Suggestion: /);
+  // An assistant would make this edit with its own tools.
+  assert.equal((await netsplit(['check', '--apply-suggestion', place], { cwd })).status, 0);
+
+  const rootCause = 'The election had no quorum check.';
+  const messages: string[] = [];
+  const { text, failed } = await tool('verify')(
+    { ...run, write: true, rootCause },
+    { onprogress: ({ message = '' }) => messages.push(message), resetTimeoutOnProgress: true },
+  );
+  assert.ok(!failed, text);
+  assert.match(text, /^Fixed: .+failed at HEAD, now passed 3 times\..+Keep test\/netsplit\/election\.drill\.exs with the fix\./s);
+  assert.match(text, /^project-learnings\.md: /m);
+  assert.ok(readFileSync(path.join(cwd, 'project-learnings.md'), 'utf8').includes(rootCause));
+  assert.match(messages.join('\n'), /HEAD/);
+  assert.doesNotMatch([failure, text, ...messages].join('\n'), /--[a-z]|`netsplit /);
 });
 
 for (const end of ['the call is cancelled', 'the client disconnects', 'the server is killed']) {

@@ -3,6 +3,7 @@
 import path from 'node:path';
 import type { Diagnosis } from '../../../doctor/diagnosis';
 import { createDoctor, diagnoseProject } from '../../../doctor/doctor';
+import { probeScript } from '../../../doctor/probe/script';
 import { slashed } from '../../../host/disk';
 import { bytesOfFile, finishReading, streamText } from '../doctor/input';
 import { mistakenForLog, readProject, summariesOf } from '../doctor/project';
@@ -11,11 +12,14 @@ import { Failure } from '../failure';
 import { projectAt } from '../options/project-argument';
 import { oneLine, plain, printableLines } from '../terminal/text';
 import { openProject } from './project';
+import { inToolWords } from './wording';
 
 /** Causes, and pieces of evidence for each, in one answer. */
 const most = 3;
 
-export async function diagnose(cwd: string, text?: string, file?: string): Promise<string> {
+export async function diagnose(cwd: string, text?: string, file?: string, probe = false): Promise<string> {
+  if (probe && (text || file)) throw new Failure('`probe` only returns the script. Pass its output as `text`, in another call.');
+  if (probe) return probeScript;
   const run = await openProject(cwd);
   const host = { cwd, note: () => undefined };
   if (text === undefined && file === undefined) {
@@ -42,16 +46,17 @@ export async function diagnose(cwd: string, text?: string, file?: string): Promi
 }
 
 function briefly(diagnosis: Diagnosis): string {
-  const { causes, unknown } = diagnosis;
-  if (causes.length === 0) return diagnosisText(diagnosis, plain, false).trimEnd();
+  const { causes } = diagnosis;
+  const unknown = diagnosis.unknown.map((line) => inToolWords(line, 'doctor'));
+  if (causes.length === 0) return inToolWords(diagnosisText(diagnosis, plain, false).trimEnd(), 'doctor');
   const first = causes
     .slice(0, most)
     .flatMap(({ title, likelihood, evidence, confirm, fix }, index) => [
       `${index + 1}. ${title}${likelihood ? ` (${likelihood})` : ''}`,
       ...evidence.slice(0, most).map((observation) => `Evidence: ${observationText(observation, plain)}`),
       `Confirm (${confirm.language === 'sh' ? 'shell' : 'IEx'}${confirm.on ? ` on ${confirm.on}` : ''}): ${confirm.command}`,
-      `If so: ${confirm.shows}`,
-      `Fix: ${fix}`,
+      `If so: ${inToolWords(confirm.shows, 'doctor')}`,
+      `Fix: ${inToolWords(fix, 'doctor')}`,
     ]);
   const others = causes.slice(most).map(({ title }) => title);
   return printableLines([...first, ...(others.length > 0 ? [`Further causes: ${others.join('; ')}.`] : []), ...unknown].join('\n'));

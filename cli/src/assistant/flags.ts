@@ -2,6 +2,6 @@
 import { type Flags, helpFlag } from '../options/arguments';
 
 export const flags: Flags = {
-  'allow-run': { help: 'add the tools race and drill, with which the assistant can run the project and any Elixir code' },
+  'allow-run': { help: 'add the tools race, drill and verify, which run the project and any Elixir code' },
   ...helpFlag,
 };

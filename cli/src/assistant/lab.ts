@@ -1,4 +1,4 @@
-/** What the tools `race` and `drill` share: runs the command in a process of its own, and reads its events. */
+/** What the tools `race`, `drill` and `verify` share: runs the command in a process of its own, and reads its events. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { statSync } from 'node:fs';
@@ -7,13 +7,9 @@ import { createInterface } from 'node:readline';
 import type { Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { Failure } from '../failure';
+import { flagsOf, type LabTool, type Request } from './arguments';
 import { openProject } from './project';
-
-export interface LabRequest {
-  readonly files?: readonly string[] | undefined;
-  readonly timeBudget: number;
-  readonly path?: string | undefined;
-}
+import { inToolWords, withToolWording } from './wording';
 
 /** A call of a tool. An abort stops the nodes. */
 export interface Call {
@@ -41,18 +37,19 @@ const heartbeatMs = 10_000;
 
 /** Throws a Failure if the run could not tell. `answerOf` gets the command's JSON and what it wrote to stderr. */
 export async function runLab<Json>(
-  command: readonly string[],
-  request: LabRequest,
+  tool: LabTool,
+  request: Request<LabTool>,
   { cwd, signal, progress }: Call,
   answerOf: (report: Json, notes: string) => string,
 ): Promise<string> {
   const { mustHold } = await openProject(cwd);
-  const { path: given = '.', files = [], timeBudget } = request;
-  const args = [...command, '--format=events', `--time-budget=${timeBudget}s`, '--', ...files];
+  const { path: given = '.', files = [], ...settings } = request;
+  const args = [tool, ...flagsOf(settings), '--format=events', '--', ...files];
+  const reword = (message: string) => inToolWords(message, tool, request);
   const directory = path.resolve(cwd, given);
   mustHold(given);
   if (!statSync(directory, { throwIfNoEntry: false })?.isDirectory()) throw new Failure(`\`${given}\` is not a directory.`);
-  for (const file of files) mustHold(path.resolve(directory, file.replace(/:\d{1,9}$/, '')));
+  for (const file of [...files, ...(request.copy ?? [])]) mustHold(path.resolve(directory, file.replace(/:\d{1,9}$/, '')));
   signal.throwIfAborted();
 
   // This bundle has the command too; the extension ships no other. It stops when the IPC channel closes, so also if this process is killed.
@@ -65,8 +62,8 @@ export async function runLab<Json>(
   let stage = 'Starting';
   const heartbeat = setInterval(() => progress(stage), heartbeatMs);
   const setStage = (message: string) => {
-    stage = message;
-    progress(message);
+    stage = reword(message);
+    progress(stage);
   };
   try {
     const [last, stderr, [status]] = await Promise.all([
@@ -74,10 +71,10 @@ export async function runLab<Json>(
       text(child.stderr as Readable),
       once(child, 'close'),
     ]);
-    if (last?.type === 'error') throw new Failure(last.message);
-    const notes = stderr.replace(/^netsplit: /gm, '').trim();
+    if (last?.type === 'error') throw new Failure(reword(last.message));
+    const notes = reword(stderr.replace(/^netsplit: /gm, '').trim());
     if (last?.type !== 'report') throw new Failure(notes || 'The run ended without a report.');
-    const answer = answerOf(last as Json, notes);
+    const answer = answerOf(withToolWording(last, reword) as Json, notes);
     if (status !== 0 && status !== 1) throw new Failure(answer);
     return answer;
   } finally {
@@ -93,7 +90,8 @@ async function readEvents(input: Readable, progress: (message: string) => void):
   for await (const line of createInterface({ input })) {
     last = JSON.parse(line) as Event;
     if (last.type === 'message') progress(last.text);
-    if (last.type === 'progress')
+    if (last.type === 'progress' && last.total === 0 && last.text) progress(last.text);
+    else if (last.type === 'progress')
       progress(
         `${last.test ? 'Test' : 'Scenario'} ${Math.min(last.finished + 1, last.total)} of ${last.total}, ${last.test ?? last.text ?? `run ${last.schedules}`}`,
       );

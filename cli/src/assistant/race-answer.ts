@@ -3,7 +3,7 @@
 import { callName, idleRetry } from '../../../core/text/race-calls';
 import type { Place } from '../../../lab/history/place';
 import type { Rejected } from '../../../lab/race/proof/edit';
-import type { RaceFailure, ShownStep } from '../../../lab/race/result';
+import type { RaceFailure, ScenarioResult, ShownStep } from '../../../lab/race/result';
 import { unifiedDiff } from '../check/patch';
 import { keptSteps } from '../race/kept-steps';
 import { oneLine, printableLines } from '../terminal/text';
@@ -11,7 +11,8 @@ import { capped, findingsAndSummary, type JsonLab, most } from './lab-answer';
 
 type JsonStep = Omit<ShownStep, 'place'> & Partial<Place>;
 
-type JsonFailure = Pick<RaceFailure, 'message' | 'nodes' | 'isRetry' | 'differences'> & Place & { readonly steps: readonly JsonStep[] };
+export type JsonRaceFailure = Pick<RaceFailure, 'message' | 'nodes' | 'isRetry' | 'differences'> &
+  Place & { readonly steps: readonly JsonStep[] };
 
 interface JsonWrites extends Partial<Place> {
   readonly statements: number;
@@ -42,7 +43,8 @@ export interface JsonEdits {
   readonly edits?: readonly { readonly path: string; readonly before: string | null; readonly after: string }[];
 }
 
-interface JsonRace extends JsonLab<{ readonly race: JsonFailure & { readonly fix?: JsonFix } }>, JsonEdits {
+interface JsonRace extends JsonLab<{ readonly race: JsonRaceFailure & { readonly fix?: JsonFix } }>, JsonEdits {
+  readonly scenarios?: readonly (Pick<ScenarioResult, 'status' | 'returned'> & { readonly name: string })[];
   readonly unexercised: readonly { readonly name: string }[];
   readonly coverage: readonly string[];
   readonly checked: { readonly nothing?: string };
@@ -52,14 +54,18 @@ interface JsonRace extends JsonLab<{ readonly race: JsonFailure & { readonly fix
 export function raceAnswer(report: JsonRace, notes: string): string {
   const names = report.unexercised.map(({ name }) => name);
   const leftOut = report.writes?.leftOut ?? [];
+  const passes = (report.scenarios ?? []).flatMap(({ name, status, returned }) =>
+    status === 'passed' && returned ? oneLine(`Passed: ${name}. One after the other, a returned ${returned.a} and b ${returned.b}.`) : [],
+  );
   // The whole list follows.
   const coverage = report.coverage.filter((line) => !line.startsWith('Left out ('));
   return printableLines(
     [
       ...(report.checked.nothing === undefined ? [] : ["Inconclusive: the application's code went unchecked, so this is not a pass."]),
-      ...findingsAndSummary(report, notes, ({ race }) => ({ ...race, details: detailsOf(race) })),
+      ...findingsAndSummary(report, notes, ({ race }) => ({ ...race, details: raceDetails(race) })),
       ...report.findings.flatMap(({ race }) => (race.fix ? [oneLine(fixLine(race, race.fix)), ...withheldLines(race.fix)] : [])),
       ...patchLines(report),
+      ...capped(passes, most.findings),
       ...capped(coverage, most.lines + 4),
       ...leftOut.map(leftOutLine),
       ...(names.length > 0 ? [`Never exercised: ${names.join(', ')}`] : []),
@@ -94,7 +100,7 @@ function leftOutLine({ statements, because, detail, name, path, line, tables }: 
   return oneLine(`Left out (${statements}): ${where}, because ${because}${detail ? `: ${detail}` : '.'}`);
 }
 
-function detailsOf({ steps, nodes, isRetry, differences }: JsonFailure): readonly string[] {
+export function raceDetails({ steps, nodes, isRetry, differences }: JsonRaceFailure): readonly string[] {
   const lines = steps.map(({ side, node, process, label, path, line }, index) => {
     const where = process === undefined ? '' : ` (in ${process}${nodes === 2 ? ` on node ${node}` : ''})`;
     return `${index + 1}. ${isRetry ? callName(side, isRetry) : side}: ${label}${where}${path === undefined ? '' : ` ${path}:${line}`}`;

@@ -3,72 +3,70 @@ import path from 'node:path';
 import { McpServer } from '@modelcontextprotocol/sdk/server/mcp.js';
 import { StdioServerTransport } from '@modelcontextprotocol/sdk/server/stdio.js';
 import type { Transport } from '@modelcontextprotocol/sdk/shared/transport.js';
-import * as z from 'zod/v4';
-import { kindQuestion } from '../../../design/decide/decide';
-import { type QuestionId, questionOf, questions } from '../../../design/decide/questions';
-import type { Question, Situation } from '../../../design/decide/types';
+import type { Situation } from '../../../design/decide/types';
+import { Failure } from '../failure';
+import { fileSyntax } from '../lab/file-syntax';
 import { parseArguments } from '../options/arguments';
+import { type Request, schemas, type ToolName } from './arguments';
 import { diagnose } from './doctor';
 import { flags } from './flags';
-import { registerLabTools } from './lab-tools';
+import { consentNeeded, registerLabTools } from './lab-tools';
+import { instructions, registerPrompts } from './prompts';
 import { check, decide, explainRule, reopenDecision, reviewCluster } from './tools';
+import { inToolWords } from './wording';
 
 declare const NETSPLIT_VERSION: string;
 
-const choiceOf = ({ choices = [] }: Question) => z.enum(choices.map(({ id }) => id));
+const onlyReads = { readOnlyHint: true, openWorldHint: false };
 
-/** The schema of an answer. */
-function answerTo(question: Question) {
-  const { text, kind, range } = question;
-  const choice = choiceOf(question);
-  const schema = { one: choice, many: z.array(choice), 'yes-no': z.boolean(), number: z.number().min(range?.minimum ?? 0) }[kind];
-  return schema.describe(text);
+/** Rewords a tool's errors. Each tool rewords its own answer, because only it knows which parts are the user's text. */
+function handler<Tool extends ToolName>(tool: Tool, answer: (request: Request<Tool>) => string | Promise<string>) {
+  return async (request: Request<Tool>) => {
+    try {
+      return { content: [{ type: 'text' as const, text: await answer(request) }] };
+    } catch (error) {
+      throw error instanceof Failure ? new Failure(inToolWords(error.message, tool, request)) : error;
+    }
+  };
 }
-
-const answers = Object.fromEntries((Object.keys(questions) as QuestionId[]).map((id) => [id, answerTo(questionOf(id)).optional()]));
-
-const annotations = { readOnlyHint: true, openWorldHint: false };
-
-const answer = async (text: string | Promise<string>) => ({ content: [{ type: 'text' as const, text: await text }] });
 
 /** Serves the project of a directory until the input ends. `args` are those of `netsplit mcp`. */
 export async function serve(args: readonly string[], transport: Transport = new StdioServerTransport()): Promise<void> {
   const parsed = parseArguments(args, flags);
   const cwd = path.resolve(parsed.positionals[0] ?? '');
-  const server = new McpServer({ name: 'netsplit', version: NETSPLIT_VERSION });
+  const consent = parsed.has('allow-run') ? '' : `${consentNeeded}\n\n`;
+  const server = new McpServer({ name: 'netsplit', version: NETSPLIT_VERSION }, { instructions: consent + instructions });
 
   server.registerTool(
     'check',
     {
       description:
         'Finds partition, clock and race bugs in distributed Elixir code. Use it after you change code, and when nodes disagree.',
-      inputSchema: z.strictObject({
-        paths: z.array(z.string()).min(1).optional().describe('Files or directories; default: the whole project'),
-        since: z.string().optional().describe('Git ref, such as `main`: only findings new since the merge base, committed or not'),
-      }),
-      annotations,
+      inputSchema: schemas.check,
+      annotations: { title: 'Check the code', ...onlyReads },
     },
-    ({ paths, since }) => answer(check(cwd, paths, since)),
+    handler('check', ({ paths, since, noBaseline }) => check(cwd, paths, since, noBaseline)),
   );
 
   server.registerTool(
     'explain_rule',
     {
-      description: 'Explains a rule and shows correct code. Use it when a finding of `check` does not say enough to fix it.',
-      inputSchema: z.strictObject({ rule: z.string().describe('Rule id, such as `quorum-half-is-not-majority`') }),
-      annotations,
+      description:
+        'Explains a rule with correct code, or the syntax of race and drill files. Use it when a finding does not say enough to fix it, and before you write such a file.',
+      inputSchema: schemas.explain_rule,
+      annotations: { title: 'Explain a rule or a file format', ...onlyReads },
     },
-    async ({ rule }) => answer(explainRule(rule)),
+    handler('explain_rule', ({ rule }) => (fileSyntax.has(rule) ? consent : '') + explainRule(rule)),
   );
 
   server.registerTool(
     'review_cluster',
     {
       description: 'Reports partition behaviour and split-brain risk of this project. Use it before you change how nodes share state.',
-      inputSchema: z.strictObject({ path: z.string().optional().describe('Path in a Mix project; default: working directory') }),
-      annotations,
+      inputSchema: schemas.review_cluster,
+      annotations: { title: 'Review the cluster', ...onlyReads },
     },
-    ({ path }) => answer(reviewCluster(cwd, path)),
+    handler('review_cluster', ({ path, evidence }) => reviewCluster(cwd, path, evidence)),
   );
 
   server.registerTool(
@@ -76,17 +74,12 @@ export async function serve(args: readonly string[], transport: Transport = new 
     {
       description:
         'Recommends where to keep shared state, or which node runs a job: database, Raft, CRDT, lock. Use it before you choose. Answer its next question from the code or ask the user, then call it again.',
-      inputSchema: z.strictObject({
-        kind: choiceOf(kindQuestion).describe(kindQuestion.text),
-        ...answers,
-        option: z.string().optional().describe('Evaluate this option instead'),
-        saved: z.string().optional().describe('Reopen FILE.md#ID'),
-        full: z.boolean().optional().describe('Add pros, cons and a plan'),
-      }),
-      annotations,
+      inputSchema: schemas.decide,
+      annotations: { title: 'Recommend a design', ...onlyReads },
     },
-    ({ full, saved, ...situation }) =>
-      answer(saved === undefined ? decide(cwd, situation as Situation, full) : reopenDecision(cwd, saved, situation as Situation, full)),
+    handler('decide', ({ full, saved, ...situation }) =>
+      saved === undefined ? decide(cwd, situation as Situation, full) : reopenDecision(cwd, saved, situation as Situation, full),
+    ),
   );
 
   server.registerTool(
@@ -94,15 +87,13 @@ export async function serve(args: readonly string[], transport: Transport = new 
     {
       description:
         'Ranks the causes of a cluster problem, each with a confirming command and the fix. Use it when nodes do not connect or drop out. Without arguments it reads only the project’s files.',
-      inputSchema: z.strictObject({
-        text: z.string().optional().describe('Log lines or shell output, of all nodes'),
-        path: z.string().optional().describe('A log file inside the project'),
-      }),
-      annotations,
+      inputSchema: schemas.doctor,
+      annotations: { title: 'Diagnose a cluster problem', ...onlyReads },
     },
-    ({ text, path }) => answer(diagnose(cwd, text, path)),
+    handler('doctor', ({ text, path, probe }) => diagnose(cwd, text, path, probe)),
   );
 
+  registerPrompts(server);
   if (parsed.has('allow-run')) registerLabTools(server, cwd);
 
   await server.connect(transport);

@@ -6,7 +6,7 @@ import { labRule } from '../../../core/lint/lab-rules';
 import { explainRetired, retiredRule } from '../../../core/lint/retired';
 import type { Offer } from '../../../core/lint/suggestion';
 import { documentOf } from '../../../core/review/document';
-import { answersMarkdown } from '../../../core/review/markdown';
+import { answersMarkdown, reviewMarkdown } from '../../../core/review/markdown';
 import { rules } from '../../../core/rules/index';
 import { positionAt } from '../../../core/text/positions';
 import { counted } from '../../../core/text/words';
@@ -28,6 +28,7 @@ import { mixProjectAt } from '../design/mix-project';
 import { Failure } from '../failure';
 import { suggestionDiff } from '../format/suggestion-diff';
 import { readPast } from '../git/files-at-commit';
+import { fileSyntax } from '../lab/file-syntax';
 import { lintPaths } from '../lint/lint-paths';
 import { projectAt } from '../options/project-argument';
 import { unknownRule } from '../options/rule-levels';
@@ -36,6 +37,7 @@ import { designCommandOf } from '../output/design-command';
 import { describeCoverage, findingsOf, foldedByCause, severities, suggestionsOf } from '../output/report';
 import { oneLine, printableLines } from '../terminal/text';
 import { openProject } from './project';
+import { inToolWords } from './wording';
 
 /** Findings in one answer. */
 const most = 15;
@@ -43,7 +45,7 @@ const most = 15;
 /** Findings whose suggestions fit into one answer. Those of a single file are always shown. */
 const mostWithEdits = 5;
 
-export async function check(cwd: string, paths: readonly string[] = ['.'], since?: string): Promise<string> {
+export async function check(cwd: string, paths: readonly string[] = ['.'], since?: string, noBaseline = false): Promise<string> {
   const past = since === undefined ? undefined : readPast(since, cwd, paths, `since \`${since}\``);
   const project = await openProject(cwd, past);
   paths.forEach(project.mustHold);
@@ -51,7 +53,7 @@ export async function check(cwd: string, paths: readonly string[] = ['.'], since
   const run = await lintPaths(paths, { suggesting: true }, { cwd, note: (message) => notes.push(message) }, project);
   const { before, files, old } = run;
   const coverage = describeCoverage(run).join(', ');
-  const withFindings = before.results.map(({ path }) => path);
+  const withFindings = noBaseline ? [] : before.results.map(({ path }) => path);
   const compared = withoutKnown(before, old, await configuredBaselines(project.workspace, withFindings, cwd), [], cwd);
   const left = foldedByCause(compared.findings);
   const findings = severities.flatMap((severity) => findingsOf(left).filter(({ finding }) => finding.severity === severity));
@@ -67,15 +69,15 @@ export async function check(cwd: string, paths: readonly string[] = ['.'], since
     const edits = showsEdits
       ? [...fixAsOffer(finding).flatMap(described('Fix')), ...suggestionsOf(finding).flatMap(described('Suggestion'))]
       : [];
-    const { command } = designCommandOf(finding) ?? {};
-    const design = command === undefined ? [] : [`  Design: ${oneLine(command)}`];
+    const { kind } = designCommandOf(finding) ?? {};
+    const design = kind === undefined ? [] : [`  Design: \`decide\` with \`kind: "${kind}"\``];
     const also = others.length > 0 ? [`  Other lines: ${others.join(', ')}`] : [];
     return [oneLine(`${path}:${line}: ${severity}[${rule.id}] ${message}`), ...also, ...edits, ...design].join('\n');
   });
   const none = `No ${since === undefined ? '' : 'new '}findings in ${counted(files, 'file')}${coverage && ` (${coverage})`}.`;
   const hasHidden = !showsEdits && findings.some(({ finding }) => finding.fix || suggestionsOf(finding).length > 0);
   const hint = hasHidden ? ['Check one file to get its suggested edits.'] : [];
-  if (compared.known > 0) hint.push(`The baseline hides ${counted(compared.known, 'finding')}; see \`netsplit check --no-baseline\`.`);
+  if (compared.known > 0) hint.push(`The baseline hides ${counted(compared.known, 'finding')}; see \`noBaseline\`.`);
   return [...(lines.length === 0 ? [none] : capped(lines, 'findings')), ...hint, ...capped(notes, 'files')].join('\n');
 }
 
@@ -84,6 +86,11 @@ function capped(lines: readonly string[], what: string): readonly string[] {
 }
 
 export function explainRule(id: string): string {
+  const tool = (['race', 'drill'] as const).find((name) => id.startsWith(`${name}-`)) ?? 'check';
+  return inToolWords(fileSyntax.get(id) ?? rulePage(id), tool);
+}
+
+function rulePage(id: string): string {
   const retired = retiredRule(id);
   if (retired) return explainRetired(retired);
   const rule = rules.find((candidate) => candidate.id === id) ?? labRule(id);
@@ -91,11 +98,12 @@ export function explainRule(id: string): string {
   return explainBriefly(rule);
 }
 
-export async function reviewCluster(cwd: string, path = '.'): Promise<string> {
+export async function reviewCluster(cwd: string, path = '.', evidence = false): Promise<string> {
   const project = await openProject(cwd);
   project.mustHold(path);
   const review = await reviewOf(await projectAt(path, cwd, project), { cwd, note: () => undefined }, project);
-  return printableLines(answersMarkdown(documentOf(review)));
+  const document = documentOf(review);
+  return printableLines(inToolWords(evidence ? reviewMarkdown(document, true) : answersMarkdown(document), 'review_cluster'));
 }
 
 /** The decision in one screen and what to ask next, or the whole evaluation. What the project's files answer need not be said. */
@@ -126,7 +134,10 @@ function checked(situation: Situation): Situation {
   return situation;
 }
 
-function decisionText(report: Report, full: boolean): string {
+const decisionText = (report: Report, full: boolean): string =>
+  report.verbatim === undefined ? inToolWords(decisionMarkdown(report, full), 'decide') : decisionMarkdown(report, full);
+
+function decisionMarkdown(report: Report, full: boolean): string {
   if (full || report.verbatim !== undefined) return printableLines(documentMarkdown(report));
   const { decision, selected } = report;
   const { assumed, next } = decision;

@@ -6,6 +6,7 @@ import { explainRetired, retiredRule } from '../../../core/lint/retired';
 import { rules } from '../../../core/rules/index';
 import { causeRules } from '../doctor/causes';
 import { Failure } from '../failure';
+import { fileSyntax } from '../lab/file-syntax';
 import { describeFlags, helpFlag, type Parsed } from '../options/arguments';
 import { unknownRule } from '../options/rule-levels';
 import type { ExitStatus, Host } from '../terminal/host';
@@ -15,8 +16,9 @@ import { defineCommand } from './command';
 const help = `Explain a rule: what is wrong, why it matters, examples, and how to turn it off.
 
 Usage: netsplit explain RULE
+       netsplit explain race-file|drill-file
 
-RULE is the id of a finding of check, doctor, race or drill.
+RULE is the id of a finding of check, doctor, race or drill. race-file and drill-file show the syntax of those files.
 
 Flags:
 ${describeFlags(helpFlag)}
@@ -30,7 +32,11 @@ async function run(parsed: Parsed, host: Host): Promise<ExitStatus> {
     throw new Failure('expected one rule: `netsplit explain RULE`. `netsplit rules` lists all rules.');
   const rule = rules.find((candidate) => candidate.id === id) ?? labRule(id);
   const retired = retiredRule(id);
-  const page = rule ? pageOf(rule) : retired ? explainRetired(retired) : causeRules().find((cause) => cause.id === id)?.page?.text;
+  const page =
+    fileSyntax.get(id) ??
+    (rule && pageOf(rule)) ??
+    (retired && explainRetired(retired)) ??
+    causeRules().find((cause) => cause.id === id)?.page?.text;
   if (!page) throw new Failure(unknownRule(`explain ${id}`, id, [...rules, ...labRules, ...causeRules()]));
   host.stdout.write(highlighted(page, coloursFor(host.stdout, host.env)));
   return 0;

@@ -11,8 +11,8 @@ import { loadServer } from './lsp';
 const help = `Run a Model Context Protocol (MCP) server for coding assistants. Its tools are check, explain_rule, review_cluster,
 decide and doctor. These five read the repository's files, change nothing and run none of its code.
 
-With --allow-run there are also race and drill, which run the commands of those names: your application, its tests, and
-Elixir that the assistant writes, with your permissions and without a sandbox.
+With --allow-run there are also race, drill and verify, which run the commands of those names: your application, its
+tests, and Elixir that the assistant writes, with your permissions and without a sandbox.
 
 Usage: netsplit mcp [--allow-run] [DIRECTORY]
 

@@ -1,7 +1,7 @@
 /** A run of `netsplit drill` for programs: the JSON of `check` with the drills added. See docs/formats.md. */
 
 import type { DrillFailure } from '../../../lab/drill/result';
-import type { Outline } from '../../../lab/history/drill';
+import type { DrillHistory, Outline } from '../../../lab/history/drill';
 import type { Shown } from '../files/shown-paths';
 import { jsonReport } from '../format/json';
 import { jsonPlace } from '../lab/findings';
@@ -39,6 +39,7 @@ export function jsonDrill({ history, result: { drill, failures, splitRead: _, ..
     repeat: drill.repeat,
     settle: history.settle,
     ...(drill.calls && { calls: drill.calls.map(({ role, text, only }) => ({ role, text, only })) }),
+    ...(history.drill.script && { answers: scriptAnswers(history, shown) }),
     ...(history.explored && { explored: history.explored }),
     ...(drill.from && { from: { ref: drill.from, commit: history.deploy?.commit } }),
     ...(drill.acceptUnavailable && { acceptUnavailable: drill.acceptUnavailable }),
@@ -46,6 +47,14 @@ export function jsonDrill({ history, result: { drill, failures, splitRead: _, ..
     failures: failures.map((failure) => jsonFailure(failure, shown)),
     picture: picture(),
   };
+}
+
+/** The distinct answers of the `on` calls of a script. */
+function scriptAnswers({ clusters }: DrillHistory, shown: Shown): readonly object[] {
+  const answers = clusters
+    .flatMap(({ events }) => events.filter((event) => event.type === 'script-call'))
+    .map(({ node, text, outcome, answer, place }) => ({ node, text, outcome, answer, ...jsonPlace(place, shown) }));
+  return [...new Map(answers.map((each) => [JSON.stringify(each), each])).values()];
 }
 
 export function jsonFailure({ place, steps, possibleCauses, ...rest }: DrillFailure, shown: Shown): object {

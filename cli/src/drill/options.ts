@@ -53,7 +53,12 @@ const runFlags: Flags = {
     value: 'EXPR',
     help: 'stores the counter `i`, on every node throughout; --observe returns the stored\ncounters, and no acknowledged one may be lost or duplicated',
   },
-  'at-most-one': { value: 'EXPR', repeatable: true, help: 'must be true on at most one node, also during a cut; may be repeated' },
+  'at-most-one': {
+    value: 'EXPR',
+    repeatable: true,
+    help: 'must be true on at most one node, also during a cut, and be taken over\nafter a fault; may be repeated',
+  },
+  always: { value: 'EXPR', repeatable: true, help: 'must be true on every node throughout; may be repeated' },
   eventually: { value: 'EXPR', repeatable: true, help: 'must become true on every node after each fault; may be repeated' },
   'console-name': { value: 'NAME', help: "the node name in the scenario console (default: rem-3f9c-NODE, as a release's remote shell)" },
   settle: { value: 'DURATION', help: "the longest wait for the cluster to recover (default: by the project's libraries)" },
@@ -162,7 +167,7 @@ export function readExplore(parsed: Parsed): Omit<ExploreOptions, 'confirm'> | u
   };
 }
 
-const expressionFlags = ['setup', 'observe', 'write', 'at-most-one', 'eventually'];
+const expressionFlags = ['setup', 'observe', 'write', 'at-most-one', 'always', 'eventually'];
 
 export function readExpressions(parsed: Parsed): DrillSpec {
   const blank = expressionFlags.find((flag) => parsed.values(flag).some((text) => text.trim() === ''));
@@ -170,14 +175,17 @@ export function readExpressions(parsed: Parsed): DrillSpec {
   if (parsed.has('write') && !parsed.has('observe'))
     throw new Failure('`--write` requires `--observe`, which returns the list of the counters that are stored.');
   const [setup, observe, write] = ['setup', 'observe', 'write'].map((flag) => parsed.value(flag));
-  const invariants = (['at-most-one', 'eventually'] as const).flatMap((kind) => {
+  const invariants = (['at-most-one', 'always', 'eventually'] as const).flatMap((kind) => {
     const named = new Map(parsed.values(kind).map((text) => [text.trim().replace(/\s+/g, ' '), { text }]));
     return [...named].map(([name, expression]) => ({ kind, name, expression }));
   });
   if (invariants.length > limits.invariants.most)
     throw new Failure(`a drill has at most ${limits.invariants.most} invariants; got ${invariants.length}. Split it.`);
-  if (new Set(invariants.map(({ name }) => name)).size < invariants.length)
-    throw new Failure('`--at-most-one` and `--eventually` have the same expression, which cannot be true on one node only and on all.');
+  for (const { name, kind } of invariants) {
+    const other = invariants.find((each) => each.name === name && each.kind !== kind);
+    const why = kind === 'at-most-one' ? ', which cannot be true on one node only and on all' : '. Keep one of them';
+    if (other) throw new Failure(`\`--${kind}\` and \`--${other.kind}\` have the same expression${why}.`);
+  }
   return {
     ...(setup && { setup: { text: setup } }),
     ...(observe && { observe: { text: observe } }),

@@ -1,0 +1,55 @@
+/** What the tool `drill` answers, from the JSON of `netsplit drill`. */
+import { shortened } from '../../../core/text/words';
+import type { DrillFailure, DrillResult, DrillStep, PossibleCause } from '../../../lab/drill/result';
+import type { Place } from '../../../lab/history/place';
+import type { ScriptCall } from '../../../lab/history/script';
+import { withoutMiddle } from '../lab/text';
+import { oneLine, printableLines } from '../terminal/text';
+import { capped, findingsAndSummary, type JsonLab, most } from './lab-answer';
+
+export type JsonDrillFailure = Omit<DrillFailure, 'place' | 'steps' | 'possibleCauses'> &
+  Place & {
+    readonly steps: readonly (Omit<DrillStep, 'place'> & Partial<Place>)[];
+    readonly possibleCauses?: readonly (Omit<PossibleCause, 'place'> & Place)[];
+  };
+
+interface JsonDrills extends JsonLab<{ readonly drill: JsonDrillFailure }> {
+  readonly drills: readonly (Pick<DrillResult, 'scenarios' | 'coverage'> & {
+    readonly name: string;
+    readonly answers?: readonly (Pick<ScriptCall, 'node' | 'text' | 'outcome' | 'answer'> & Place)[];
+  })[];
+}
+
+export function drillAnswer(report: JsonDrills, notes: string): string {
+  const { drills } = report;
+  const summaries = drills.map(({ name, scenarios, coverage, answers = [] }) => {
+    const outcomes = scenarios.map(({ scenario, status }) => `${scenario} ${status.replace('-', ' ')}`).join(', ');
+    const remarks = scenarios.flatMap(({ scenario, status, reason, notes: own }) =>
+      status === 'failed' ? [] : [...(reason && !notes.includes(reason) ? [reason] : []), ...own].map((note) => `${scenario}: ${note}`),
+    );
+    // A failure has the answers among its steps.
+    const returned = (scenarios.some(({ status }) => status === 'failed') ? [] : answers).map(({ line, node, text, outcome, answer }) =>
+      oneLine(`line ${line}, on ${node}: ${shortened(text, 80)} ${outcome} ${shortened(answer, 120)}`),
+    );
+    return [
+      `${drills.length > 1 ? `${name}: ` : ''}${outcomes}.`,
+      ...capped(remarks, most.lines),
+      ...withoutMiddle(returned, most.steps, String),
+      ...capped(coverage, most.lines),
+    ].join('\n');
+  });
+  const lines = findingsAndSummary(report, notes, ({ drill: failure }) => ({ ...failure, details: drillDetails(failure) }));
+  return printableLines([...lines, ...capped(summaries, most.lines)].join('\n'));
+}
+
+export function drillDetails({ scenario, runs, steps, details, possibleCauses = [] }: JsonDrillFailure): readonly string[] {
+  const lines = steps.map(
+    ({ at, node, text, path, line }) => `${(at / 1000).toFixed(1)}s ${node ? `${node}: ` : ''}${text}${path ? ` ${path}:${line}` : ''}`,
+  );
+  return [
+    `In ${scenario}, ${runs.failed} of ${runs.of} runs:`,
+    ...withoutMiddle(lines, most.steps, String),
+    ...capped(details, most.lines),
+    ...possibleCauses.map(({ rule, path, line }) => `Possible cause: ${rule} at ${path}:${line}; see \`check\`.`),
+  ];
+}

@@ -1,0 +1,68 @@
+/** What the tool `verify` answers, from the JSON of `netsplit verify`. */
+import type { Place } from '../../../lab/history/place';
+import type { Check, Reason, Verdict } from '../../../lab/verify/result';
+import { amountsOf, describeAmounts } from '../lab/text';
+import { oneLine, printableLines } from '../terminal/text';
+import { drillDetails, type JsonDrillFailure } from './drill-answer';
+import { capped, most } from './lab-answer';
+import { type JsonRaceFailure, raceDetails } from './race-answer';
+
+interface JsonResult extends Pick<Check, 'status' | 'runs'> {
+  readonly failures: readonly (JsonDrillFailure | JsonRaceFailure)[];
+}
+
+interface JsonVerify extends Pick<Verdict, 'verdict' | 'conclusion'> {
+  readonly reasons: readonly (Pick<Reason, 'kind' | 'message'> & Partial<Place>)[];
+  readonly against: { readonly ref: string };
+  readonly checks: readonly (Pick<Check, 'kind' | 'name'> &
+    Partial<Place> & { readonly before?: JsonResult; readonly after: JsonResult })[];
+  readonly tests?: { readonly after: Readonly<Record<string, number>> };
+  readonly stopped?: string;
+}
+
+export function verifyAnswer(report: JsonVerify, notes: string): string {
+  const { conclusion, reasons, against, checks, tests } = report;
+  const reasonLines = reasons.map(({ kind, message, path, line }) => `${kind}: ${message}${path ? ` (${path}:${line})` : ''}`);
+  const written = checks.filter(({ kind }) => kind !== 'default');
+  const rows = written.map(({ name, before, after: { status, runs = 0 } }) =>
+    oneLine(
+      `${name}: ${before?.status ?? 'not run'} at ${against.ref}, now ${status}${status === 'passed' && runs > 1 ? ` ${runs} times` : ''}.`,
+    ),
+  );
+  const defaults = checks.flatMap(({ kind, after }) => (kind === 'default' ? after : []));
+  const amounts = describeAmounts(amountsOf(['failed', 'inconclusive', 'passed'], defaults));
+  const failures = checks
+    .flatMap(({ kind, before, after }) => (kind === 'default' && before?.status === 'failed' ? [] : after.failures))
+    .slice(0, most.withSteps)
+    .map((failure) => [
+      `${failure.path}:${failure.line}: ${failure.message}`,
+      ...('scenario' in failure ? drillDetails(failure) : raceDetails(failure)),
+    ]);
+  return printableLines(
+    [
+      conclusion,
+      ...capped(reasonLines, most.findings),
+      ...capped(rows, most.findings),
+      amounts && `Default scenarios: ${amounts}.`,
+      tests ? `Tests: ${describeAmounts(tests.after) || 'none'}.` : 'No tests ran.',
+      ...failures.map((lines) => lines.map(oneLine).join('\n  ')),
+      notes,
+      nextStep(report),
+    ]
+      .filter(Boolean)
+      .join('\n'),
+  );
+}
+
+function nextStep({ verdict, reasons, checks, stopped }: JsonVerify): string {
+  if (stopped) return stopped === 'time-budget' ? 'Raise `timeBudget` to run the rest.' : 'Run it again for the rest.';
+  if (verdict === 'fixed') {
+    const guards = checks.flatMap(({ before, path }) => (before?.status === 'failed' && path ? path : []));
+    return `Keep ${[...new Set(guards)].join(', ')} with the fix.`;
+  }
+  if (reasons[0]?.kind === 'unknown') return 'Remove what made it inconclusive, and run it again.';
+  if (verdict === 'not-reproduced') return 'If the fix is committed, name a commit that has the bug with `against`.';
+  const loss =
+    verdict === 'worse' ? ' Only the user can accept a loss of availability, with `accept_unavailable "REASON"` in the file.' : '';
+  return `Change the fix, not the race or drill file, and run it again.${loss}`;
+}

@@ -1,0 +1,110 @@
+/** Netsplit's messages are worded for its command line. For an assistant, a command becomes a tool, and a flag its argument. */
+import type * as z from 'zod/v4';
+import { scenarioNames } from '../../../core/lint/drill-scenarios';
+import { flagsOfCommands } from '../options/known-names';
+import { flagOf, schemas, type ToolName, valueOfSwitch } from './arguments';
+
+/** A tool's name starts with that of its command: `review_cluster`. */
+const toolOfCommand = new Map((Object.keys(schemas) as ToolName[]).map((tool) => [tool.split('_')[0], tool]));
+
+/** In a sentence, a plain word after a flag is not its value, unless it is a scenario or `none`. */
+const value = String.raw`'[^'\n]*'|(?:${scenarioNames.join('|')}|none)(?![\w-])|(?![a-z]+(?![\w@/-]|\.\w))\w(?:[^\s\x60]*[\w?!])?`;
+const flag = `--[a-z][a-z-]*(?: (?:${value}))?`;
+
+/** Code blocks, indented output, strings and code spans are matched whole, so that no flag is found inside them. */
+const piece = new RegExp(
+  [
+    String.raw`^(\x60{3,})[^]*?^\1`,
+    '^ {2}.*',
+    String.raw`"(?:[^"\\\n]|\\.)*"`,
+    String.raw`\x60[^\x60]*\x60`,
+    ', which --(?:format json|verbose) lists',
+    String.raw`(?<![^\s(])(?:netsplit [a-z]+ )?${flag}(?: ${flag})*`,
+  ].join('|'),
+  'gm',
+);
+
+/** `tool` owns the flags that stand without a command. The strings of `request` stay as they are, wherever the text repeats them. */
+export function inToolWords(text: string, tool: ToolName, request: object = {}): string {
+  const given = Object.values(request)
+    .flat()
+    .filter((each): each is string => typeof each === 'string' && /--|netsplit /.test(each));
+  return text.replace(piece, (found: string, _fence: unknown, start: number) => {
+    const overlaps = (each: string) =>
+      text.slice(Math.max(0, start - each.length + 1), start + found.length + each.length - 1).includes(each);
+    if (given.some(overlaps)) return found;
+    if (found.startsWith(', which')) return '';
+    if (!/^`?(?:--[a-z]|(?:mix )?netsplit\s)/.test(found)) return found;
+    const words = found.replace(/^`mix /, '').match(/'[^']*'|[^\s`]+/g) ?? ([] as string[]);
+    if (words[0] === 'netsplit') return callOf(words[1], words.slice(2)) ?? found;
+    const own = argumentsOf(tool, words);
+    if (own !== undefined) return own;
+    // `verify` passes on the advice of the races and drills that it runs.
+    const other = tool === 'verify' ? (callOf('drill', words) ?? callOf('race', words)) : undefined;
+    const isOwnFlag = flagsOfCommands[tool]?.includes(words[0]?.slice(2) ?? '') && 'offline' in schemas[tool].shape;
+    return other ?? (isOwnFlag ? `${found} (only on the user’s command line)` : found);
+  });
+}
+
+/** Undefined if no tool can do what the command does. */
+function callOf(command: string | undefined, words: readonly string[]): string | undefined {
+  const tool = toolOfCommand.get(command);
+  if (!tool) return undefined;
+  if (words.length === 0) return `\`${tool}\``;
+  const positional = tool === 'explain_rule' ? '--rule' : '--files';
+  const named = argumentsOf(tool, words[0]?.startsWith('--') ? words : [positional, ...words]);
+  return named && `\`${tool}\` with ${named}`;
+}
+
+/** `--nodes 2 --offline` becomes `nodes: 2, offline: true`. Undefined if a flag has no argument. */
+function argumentsOf(tool: ToolName, words: readonly string[]): string | undefined {
+  const shape: Readonly<Record<string, z.ZodType>> = schemas[tool].shape;
+  const values = new Map<string, string[]>();
+  let current: string[] = [];
+  for (const word of words) {
+    if (word.startsWith('--')) {
+      // No tool applies an edit: `findFixes` returns it.
+      const argument = Object.keys(shape).find((name) => `--${flagOf(name)}` === (word === '--fix' ? '--diff' : word));
+      if (!argument) return undefined;
+      current = values.get(argument) ?? [];
+      values.set(argument, current);
+    } else current.push(word.replace(/^'(.*)'$/, '$1'));
+  }
+  const pairs = [...values].map(([argument, given]) => {
+    if (given.length === 0 && values.size === 1 && valueOfSwitch(argument)) return argument;
+    const [first] = given;
+    const readings = first === undefined ? [valueOfSwitch(argument)] : [Number(first), first, given, first.split(',').map(Number)];
+    const reading = readings.find((each) => shape[argument]?.safeParse(each).success) ?? first;
+    return reading === undefined ? argument : `${argument}: ${JSON.stringify(reading)}`;
+  });
+  return `\`${pairs.join(', ')}\``;
+}
+
+/** The fields of a report that hold Netsplit's advice. Names, values, steps, edits and the messages of findings are the user's text. */
+const adviceFields = new Set([
+  'reason',
+  'reasons',
+  'notes',
+  'coverage',
+  'details',
+  'stopped',
+  'remedy',
+  'proof',
+  'caveats',
+  'because',
+  'verdict',
+  'conclusion',
+]);
+
+/** Rewords the advice in a command's JSON. */
+export function withToolWording(json: unknown, reword: (text: string) => string, field = ''): unknown {
+  if (Array.isArray(json)) return json.map((item) => withToolWording(item, reword, field));
+  if (typeof json === 'string') {
+    const quotesApplication = field === 'details' && json.includes(': ');
+    return adviceFields.has(field) && !quotesApplication ? reword(json) : json;
+  }
+  if (typeof json !== 'object' || json === null) return json;
+  return Object.fromEntries(
+    Object.entries(json).map(([key, item]) => [key, withToolWording(item, reword, key === 'message' ? field : key)]),
+  );
+}

@@ -1,0 +1,56 @@
+/** The topics `race-file` and `drill-file` of `explain`: the manual's sections on these files, made to stand alone. */
+import { readFileSync } from 'node:fs';
+import path from 'node:path';
+import { ownFlags as drillFlags } from '../../cli/src/drill/options';
+import type { Flags } from '../../cli/src/options/arguments';
+import { ownFlags as raceFlags } from '../../cli/src/race/options';
+import { drillScenarios } from '../../core/lint/drill-scenarios';
+import { root } from '../root';
+
+export function fileSyntaxSource(): string {
+  const scenarios = Object.entries(drillScenarios).map(([name, meaning]) => `- \`:${name.replaceAll('-', '_')}\`: ${meaning}`);
+  const race = ['# Race files', example('lab', 'Keep it'), withMeanings(section('race-reference', 'Race files'), raceFlags)];
+  const drill = [
+    '# Drill files',
+    example('drill', 'Fix it and keep it'),
+    withMeanings(section('drill-reference', 'Drill files'), drillFlags),
+    'In a deploy, a call can be for one version:',
+    example('drill-reference', 'Deploys'),
+    '## Scenarios',
+    scenarios.join('\n'),
+    '## Steps',
+    section('drill', 'Steps'),
+  ];
+  return JSON.stringify({ 'race-file': `${race.join('\n\n')}\n`, 'drill-file': `${drill.join('\n\n')}\n` });
+}
+
+/** The text below a heading, without links. */
+function section(page: string, heading: string): string {
+  const sections = readFileSync(path.join(root, `docs/${page}.md`), 'utf8').split(/^## /m);
+  const found = sections.find((text) => text.startsWith(`${heading}\n`));
+  if (!found) throw new Error(`docs/${page}.md has no section "${heading}", which scripts/generated/file-syntax.ts reads.`);
+  return found
+    .slice(heading.length)
+    .replace(/\[([^[\]]+)\]\([^)]+\)/g, '$1')
+    .trim();
+}
+
+function example(page: string, heading: string): string {
+  const block = /```elixir\nversion[\s\S]*?```/.exec(section(page, heading));
+  if (!block) throw new Error(`"${heading}" in docs/${page}.md has no example file, which scripts/generated/file-syntax.ts reads.`);
+  return block[0];
+}
+
+/** Where a table row only refers to flags, puts in their help. */
+function withMeanings(text: string, flags: Flags): string {
+  const helpOf = (keyword: string) => {
+    const flag = flags[keyword.replaceAll('_', '-')];
+    if (!flag) throw new Error(`The manual explains \`${keyword}\` by a flag that does not exist.`);
+    return flag.help.replaceAll('\n', ' ').replace('; may be repeated', '');
+  };
+  return text.replace(
+    /^\| (.+) \| As (?:the flags|`--([\w-]+)`)(.*) \|$/gm,
+    (_row, forms: string, flag: string | undefined, rest: string) =>
+      [...forms.matchAll(/`(\w+)[^`]*`/g)].map(([form, keyword = '']) => `| ${form} | ${helpOf(flag ?? keyword)}${rest} |`).join('\n'),
+  );
+}
