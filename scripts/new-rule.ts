@@ -32,7 +32,7 @@ function beginRule(): string {
   if (taken) stop(`The id is taken: ${taken} is there already.`);
   mkdirSync(path.join(folder, family), { recursive: true });
   writeFileSync(path.join(root, logic), logicTemplate());
-  writeFileSync(path.join(root, cases), `# ${id}\n\n${example('## In a comment', 'Not reported', '# :the.mistake(argument)')}`);
+  writeFileSync(path.join(root, cases), `# ${id}\n\n## In a comment\n\n${labelledCode('Not reported', '# :the.mistake(argument)')}`);
   return `Now write, and run \`npm run cases -- ${id}\` as you go:
 
 1. ${page}: why it matters, the code that is reported, and the right code.
@@ -57,21 +57,29 @@ function stop(message: string): never {
   process.exit(1);
 }
 
-function example(heading: string, label: string, ...lines: readonly string[]): string {
-  return `${heading}\n\n${label}:\n\n\`\`\`elixir\ndef example(argument) do\n  ${lines.join('\n')}\nend\n\`\`\`\n`;
+function labelledCode(label: string, ...lines: readonly string[]): string {
+  return `${label}:\n\n\`\`\`elixir\ndef example(argument) do\n  ${lines.join('\n')}\nend\n\`\`\`\n`;
 }
 
 function pageTemplate(): string {
   return `${pageMarker}
 
-Why it matters: what happens in a cluster, and to whom.
+Why it matters, in about 60 words: what happens in a cluster, and to whom.
 
-When it does not matter.
+## Example
+
+### The mistake
+
+${labelledCode('Reported', ':the.mistake(argument)', ...(isLab ? [] : ['# ^^^^^^^^^^^^']))}
+${labelledCode('Not reported', ':the.right_way(argument)')}
+## How to fix it
+
+What to write instead, and what the quick fix does.
+
+## What is reported
+
+What the analysis sees and misses, and when the finding does not matter.
 ${isLab ? '\n## Why there is no quick fix\n\nThe run shows the failure, but not which remedy fits.\n' : ''}
-## Examples
-
-${example('### The mistake', 'Reported', ':the.mistake(argument)', ...(isLab ? [] : ['# ^^^^^^^^^^^^']))}
-${example('### What looks like it and is right', 'Not reported', ':the.right_way(argument)')}
 ## References
 
 - <https://www.erlang.org/doc/>

@@ -5,14 +5,18 @@
 
 import { fenced } from '../text/markdown';
 import { pageOf } from './pages/index';
-import type { Page, ShownExample } from './pages/page';
+import type { Page, PageSection, ShownExample } from './pages/page';
 import type { Rule } from './rule';
 
 /** Renders the full page of a rule. `marker` is inserted between the generated header and the authored text. */
-export function explain(rule: Rule, { proof, introduction, examples, references }: Page = pageOf(rule), marker?: string): string {
+export function explain(rule: Rule, { proof, reason, sections, references }: Page = pageOf(rule), marker?: string): string {
   return `${[
     `# ${rule.id}`,
     rule.summary,
+    ...(marker === undefined ? [] : [marker]),
+    reason,
+    ...sections.map(sectionText),
+    '## Defaults',
     table(rule),
     ...(proof === undefined ? [] : [proof]),
     ...(rule.onlyInCluster
@@ -20,21 +24,26 @@ export function explain(rule: Rule, { proof, introduction, examples, references 
           'If the project shows no sign of a cluster, this is reported as `info`. To declare a cluster, set `"cluster": true` in `.netsplit.json`. `netsplit check --explain-project` lists the signs.',
         ]
       : []),
-    ...(marker === undefined ? [] : [marker]),
-    introduction,
-    '## Examples',
-    ...examples.flatMap(({ title, markdown }) => [`### ${title}`, markdown]),
     ...switching(rule),
     ...(references.length > 0 ? ['## References', references.map((url) => `- <${url}>`).join('\n')] : []),
   ].join('\n\n')}\n`;
 }
 
-/** Renders a short page: the rationale, the shortest example with its correction, and the suppression comment. */
+const sectionText = ({ title, markdown }: PageSection): string => `## ${title}\n\n${markdown}`;
+
+const briefWordLimit = 400;
+
+/** Renders a short page for assistants: the reason, the wrong and the right code, and each prose section that fits the word limit. */
 export function explainBriefly(rule: Rule): string {
-  const { rationale, examples } = pageOf(rule);
-  const remedied = examples.flatMap(({ withOneRemedy }) => withOneRemedy ?? []).sort((a, b) => a.length - b.length);
-  const shown = [...remedied, ...examples.map(({ markdown }) => markdown)];
-  return `${[`${rule.id}: ${rule.summary}`, rationale, ...shown.slice(0, 1), `To suppress a finding: \`${comment(rule)}\``].join('\n\n')}\n`;
+  const { reason, sections, examples } = pageOf(rule);
+  const code = sections.find(({ kind }) => kind === 'excerpt')?.markdown ?? examples[0]?.withOneRemedy ?? '';
+  const parts = [`${rule.id}: ${rule.summary}`, reason, code];
+  const footer = `Full page: \`netsplit explain ${rule.id}\`. To suppress a finding: \`${comment(rule)}\``;
+  for (const section of sections.filter(({ kind }) => kind === 'prose').map(sectionText)) {
+    const words = [...parts, section, footer].join(' ').split(/\s+/);
+    if (words.length < briefWordLimit) parts.push(section);
+  }
+  return `${[...parts, footer].join('\n\n')}\n`;
 }
 
 /** The example on the rule's page that shows reported code and its correction. */

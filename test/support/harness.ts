@@ -193,7 +193,7 @@ function* defectsOfWords(rule: Rule, page: Page, cases: readonly Case[]): Iterab
   if (page.examples.length > 3) yield `A page has at most three examples. Move the others to test/rules/${rule.id}.md.`;
   if (new Set(cases.map((example) => example.title)).size < cases.length) yield 'Two examples have the same title.';
   if (rule.fixable && !cases.some(({ bad, good }) => bad !== undefined && good !== undefined)) yield 'No example shows the fix.';
-  if (page.introduction.includes('## Why there is no quick fix') && (rule.fixable || rule.hasSuggestions))
+  if (page.sections.some(({ title }) => title === 'Why there is no quick fix') && (rule.fixable || rule.hasSuggestions))
     yield 'It has edits, but says why it has none.';
 
   const { calls = [], words = [], parts = [], manifestWords = [] } = rule.triggers;

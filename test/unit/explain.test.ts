@@ -18,22 +18,11 @@ const written = dedent(`
 
     Remote call without a timeout.
 
-    | Category | Severity | Fix | On by default |
-    | --- | --- | --- | --- |
-    | availability | warning | unsafe: review the result | yes |
-
     ${pageMarker}
 
     It waits.
 
-    Then it waits
-    some more.
-
-    ## Limits
-
-    Few.
-
-    ## Examples
+    ## Example
 
     ### Bound the wait
 
@@ -52,6 +41,17 @@ const written = dedent(`
     f(1)
     \`\`\`
 
+    ## Background
+
+    Then it waits
+    some more.
+
+    ## Limits
+
+    Few.
+
+    ## More examples
+
     ### In the configuration
 
     With \`mix.lock\`:
@@ -65,6 +65,12 @@ const written = dedent(`
     \`\`\`\`elixir
     config :a, b: "\`\`\`"
     \`\`\`\`
+
+    ## Defaults
+
+    | Category | Severity | Fix | On by default |
+    | --- | --- | --- | --- |
+    | availability | warning | unsafe: review the result | yes |
 
     ## Turn it off
 
@@ -86,7 +92,7 @@ const written = dedent(`
   `);
 const { page, cases } = readPage('sample.md', written);
 
-test('a page has title, summary, table, rationale, examples, how to turn the rule off, and references', () => {
+test('a page has title, summary, reason, example, further sections, defaults, how to turn the rule off, and references', () => {
   assert.equal(explain(sample, page, pageMarker), `${written}\n`);
   assert.equal(explain(sample, page), `${written.replace(`${pageMarker}\n\n`, '')}\n`);
   assert.equal(page.rationale, 'It waits.\n\nThen it waits\nsome more.');
@@ -94,7 +100,7 @@ test('a page has title, summary, table, rationale, examples, how to turn the rul
   assert.deepEqual(
     cases.map(({ ranges, ...rest }) => rest),
     [
-      { title: 'Bound the wait', file: 'sample.md', line: 22, path: 'lib/example.ex', bad: 'f()\n#^^', good: 'f(1)' },
+      { title: 'Bound the wait', file: 'sample.md', line: 11, path: 'lib/example.ex', bad: 'f()\n#^^', good: 'f(1)' },
       {
         title: 'In the configuration',
         file: 'sample.md',
@@ -122,9 +128,8 @@ test('what cannot be read is refused with its line, so that no case is silently 
     [`## A\n\nReported:${code}And:${code}`, /a\.md:11: “And” follows/],
   ] as const)
     assert.throws(() => readCases('a.md', text), error);
-  assert.throws(() => readPage('a.md', written.replace(pageMarker, '')), /a\.md:1: Put this line above the rationale/);
-  assert.throws(() => readPage('a.md', written.replace('## Examples', '## Samples')), /Add a section `## Examples`/);
-  assert.throws(() => readPage('a.md', `${written}\n\n## Notes`), /Move the section “Notes” above/);
+  assert.throws(() => readPage('a.md', written.replace(pageMarker, '')), /a\.md:1: Put this line above the reason/);
+  assert.throws(() => readPage('a.md', written.replace(/## (?:Example|More examples)/g, '## Samples')), /Add a section `## Example`/);
 });
 
 test('a rule that is off by default says how to turn it on', () => {

@@ -23,7 +23,7 @@ function defectsIn(rule: Sample, others: readonly Rule[] = []): readonly string[
     ({ title, bad, good }): Case => ({ ...place, title, ...(bad && { bad: dedent(bad) }), ...(good && { good: dedent(good) }) }),
   );
   const examples = cases.map((one) => ({ ...one, markdown: '' }));
-  return defectsOf(rule, { ...rule, introduction: rule.rationale, examples }, cases, others, extract);
+  return defectsOf(rule, { ...rule, reason: rule.rationale, sections: [], examples }, cases, others, extract);
 }
 
 /** A rule for which all holds. */

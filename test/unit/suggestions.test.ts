@@ -41,7 +41,11 @@ const inCase: Build = (file, call) =>
 
 test('every default rule has an edit, or says why none can exist', () => {
   const without = rules.filter(
-    (rule) => !rule.strict && !rule.fixable && !rule.hasSuggestions && !pageOf(rule).introduction.includes('## Why there is no quick fix'),
+    (rule) =>
+      !rule.strict &&
+      !rule.fixable &&
+      !rule.hasSuggestions &&
+      !pageOf(rule).sections.some(({ title }) => title === 'Why there is no quick fix'),
   );
   assert.deepEqual(
     without.map(({ id }) => id),

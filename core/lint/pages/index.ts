@@ -2,7 +2,7 @@
 import unpack from 'netsplit:rule-pages';
 import type { Page } from './page';
 
-const empty: Page = { rationale: '', introduction: '', examples: [], references: [] };
+const empty: Page = { reason: '', rationale: '', sections: [], examples: [], references: [] };
 
 let pages: ReadonlyMap<string, unknown> | undefined;
 

@@ -5,12 +5,22 @@ import type { Severity } from '../rule';
 export interface Page {
   /** A generated sentence stating that the rule's first edit is proven by a test in `test/proofs`. */
   readonly proof?: string | undefined;
-  /** Markdown: why it matters, when it does not, what the fix does. Hovers show the first sentence, below the message. */
+  /** The Markdown above the first section: why the finding matters. Hovers show its first sentence. */
+  readonly reason: string;
+  /** The reason, followed by the background and the advice on fixing. SARIF and generated documents quote it. */
   readonly rationale: string;
-  /** All non-generated text above the examples: the rationale and any further sections. */
-  readonly introduction: string;
+  /** The authored `##` sections in page order, without the references. */
+  readonly sections: readonly PageSection[];
   readonly examples: readonly ShownExample[];
   readonly references: readonly string[];
+}
+
+export interface PageSection {
+  readonly title: string;
+  /** `examples` are run as tests. An `excerpt` quotes the decisive lines of examples that are too long for the first screen. */
+  readonly kind: 'examples' | 'excerpt' | 'prose';
+  /** The section's Markdown, without its heading. */
+  readonly markdown: string;
 }
 
 /**

@@ -2,12 +2,13 @@
 import { type Block, blocksOf, type Section, sectionsOf, withLineFeeds } from '../../text/markdown-blocks';
 import type { Range } from '../../text/positions';
 import type { Severity } from '../rule';
-import type { Case, Page } from './page';
+import type { Case, Page, PageSection } from './page';
 
 export const defaultPath = 'lib/example.ex';
 
 /** Marks the end of a page's generated header. */
-export const pageMarker = '<!-- `npm run generate` writes what is above this line, and the section on turning the rule off or on. -->';
+export const pageMarker =
+  '<!-- `npm run generate` writes what is above this line, and the sections “Defaults” and “Turn it off” or “on”. -->';
 
 /** The first words of `Page.proof`, by which it is recognized. */
 export const proofOpening = 'The fix is proven on real nodes:';
@@ -15,28 +16,39 @@ export const proofOpening = 'The fix is proven on real nodes:';
 /** Fixed sentences that configure a test case when they appear as a paragraph in it. */
 export const sentences = { noSuggestion: 'No edit is suggested.', emptyProject: 'In a project without other files.' };
 
+const exampleTitles = ['Example', 'Examples', 'More examples'];
+const rationaleTitles = ['Background', 'How to fix it', 'Cause and fix'];
+/** `explain` renders these sections from the rule's metadata and `Page.references`. */
+const footerTitles = ['Defaults', 'Turn it off', 'Turn it on', 'References'];
+
+function kindOf({ title }: Section): PageSection['kind'] {
+  if (title === 'In short') return 'excerpt';
+  return exampleTitles.includes(title) ? 'examples' : 'prose';
+}
+
 /** Parses a rule's page. Throws if it lacks `pageMarker` or has a malformed example. */
 export function readPage(file: string, source: string): { readonly page: Page; readonly cases: readonly Case[] } {
   const text = withLineFeeds(source);
   const blocks = blocksOf(text);
   const marker = blocks.findIndex(({ token }) => token.type === 'html' && token.raw.trim() === pageMarker);
-  if (marker < 0) throw new Error(`${file}:1: Put this line above the rationale:\n${pageMarker}`);
+  if (marker < 0) throw new Error(`${file}:1: Put this line above the reason:\n${pageMarker}`);
   const written = blocks.slice(marker + 1);
   const sections = sectionsOf(written, 2);
   const named = (title: string) => sections.find((section) => section.title === title);
-  const examples = named('Examples');
-  if (!examples) throw new Error(`${file}:1: Add a section \`## Examples\`.`);
-  const stray = sections.slice(sections.indexOf(examples) + 1).find(({ title }) => !/^(?:Turn it (?:on|off)|References)$/.test(title));
-  if (stray) throw new Error(`${file}:${stray.heading.line}: Move the section “${stray.title}” above \`## Examples\`.`);
-  const upTo = ({ heading }: Section) => text.slice(blocks[marker]?.end, heading.start).trim();
+  const authored = sections.filter(({ title }) => !footerTitles.includes(title));
+  const examples = authored.filter((section) => kindOf(section) === 'examples');
+  if (examples.length === 0) throw new Error(`${file}:1: Add a section \`## Example\`.`);
+  const bodyOf = ({ heading, blocks }: Section) => text.slice(heading.end, (blocks.at(-1) ?? heading).end).trim();
+  const reason = text.slice(blocks[marker]?.end, sections[0]?.heading.start).trim();
   const without = ({ start, end }: Range, part: Range = { start: end, end }) =>
     text.slice(start, part.start).trimEnd() + text.slice(part.end, end);
-  const cases = casesIn(file, examples.blocks, 3);
-  const proof = blocks.slice(0, marker).find(({ token }) => token.raw.startsWith(proofOpening));
+  const cases = examples.flatMap((section) => casesIn(file, section.blocks, 3));
+  const proof = named('Defaults')?.blocks.find(({ token }) => token.raw.startsWith(proofOpening));
   const page: Page = {
     ...(proof && { proof: proof.token.raw.trim() }),
-    rationale: upTo(sections[0] ?? examples),
-    introduction: upTo(examples),
+    reason,
+    rationale: [reason, ...authored.filter(({ title }) => rationaleTitles.includes(title)).map(bodyOf)].join('\n\n'),
+    sections: authored.map((section) => ({ title: section.title, kind: kindOf(section), markdown: bodyOf(section) })),
     examples: cases.map(({ title, bad, good, suggested, path, ranges }) => ({
       title,
       path,
