@@ -1,4 +1,4 @@
-/** What a drill asks of the agent in a node. */
+/** The requests that a drill sends to a node's agent, and the events that it receives. */
 
 import type { DrillHistory, Invariant, Label, Look, Observation, ObservedValue, Report } from '../history/drill';
 import type { Place } from '../history/place';
@@ -9,9 +9,9 @@ import type { DrillSpec, Expression } from './spec';
 
 export interface Program extends Pick<DrillSpec, 'prelude' | 'setup' | 'observe' | 'write' | 'invariants'> {
   readonly steps?: Expression;
-  /** The calls that this version makes. */
+  /** The drill's calls that apply to this node's version, each with its index in the full list. */
   readonly traffic?: readonly { readonly index: number; readonly expression: Expression }[];
-  /** Only in a deploy. */
+  /** The version that the node runs. Set only in a deploy drill. */
   readonly version?: Version | undefined;
 }
 
@@ -29,7 +29,7 @@ export interface AgentLook extends Look {
   readonly observed?: Exclude<Observation, ObservedValue> | (ObservedValue & { readonly elements?: readonly string[] });
 }
 
-/** What a start returned, encoded for any node. */
+/** The return value of a `start` call, encoded so that it can be passed to any node. */
 export interface Started {
   readonly term: string;
   readonly isPid: boolean;
@@ -39,12 +39,12 @@ export interface Started {
 interface AgentCall extends Pick<CallOutcome, 'call' | 'key'> {
   readonly i: number;
   readonly started: string | null;
-  /** Whether its outcome is to have `started`. */
+  /** Whether the agent should send the return value back as `started`. */
   readonly keeps: boolean;
 }
 
 export interface AgentOutcome extends CallOutcome {
-  /** A digest of what it returned. */
+  /** A digest of the call's return value. */
   readonly answer?: string;
   readonly started?: Started;
 }
@@ -55,20 +55,21 @@ export interface WriteOutcome {
   readonly place?: Place;
 }
 
-/** Before the application starts: compiles the expressions and starts to send `reported`. `labels` maps node names to labels. */
+/** Compiles the expressions and enables `reportEvent`. Call before the application starts. `labels` maps node names to labels. */
 export const prepare = request<{ program: Program; labels: ReadonlyMap<string, Label> }, Prepared>('Netsplit.Drill', 'prepare');
 /**
- * Returns within about two seconds even if a registry hangs. `observe` also evaluates that expression and each `eventually`, which may take
- * longer. An observed value has its elements unless its digest is `known`. `patient` waits two seconds more.
+ * Polls the node's state. Returns within about two seconds even if a registry hangs; `patient` allows two seconds more.
+ * With `observe`, also evaluates the observe expression and each `eventually` invariant, which may take longer. The observed value's
+ * elements are omitted if its digest is in `known`.
  */
 export const look = request<{ observe: boolean; patient?: boolean; known?: readonly string[] }, AgentLook>('Netsplit.Drill', 'look');
-/** Runs in a process that lives on. Returns its variables, encoded for `bind` on every node. */
+/** Runs the setup expression in a process that stays alive. Returns its variables, encoded for `bind` on every node. */
 export const setup = request<NoArgument, string>('Netsplit.Drill', 'setup');
 export const bind = request<{ variables: string }, null>('Netsplit.Drill', 'bind');
 export const write = request<{ i: number; timeoutMs: number }, WriteOutcome>('Netsplit.Drill', 'write');
 export const makeCalls = request<{ calls: readonly AgentCall[] }, readonly AgentOutcome[]>('Netsplit.Drill', 'calls');
 export const clauses = request<NoArgument, readonly Omit<Clause, 'version'>[]>('Netsplit.Drill.Messages', 'clauses');
-/** Before the application starts: rewrites the reads of the wall clock. Returns notes on what it could not rewrite. */
+/** Rewrites wall-clock reads so that they can be shifted, and returns notes on those it could not. Call before the application starts. */
 export const prepareClock = request<NoArgument, readonly string[]>('Netsplit.Drill.Clock', 'prepare');
 export const shiftClock = request<{ offsetMs: number }, null>('Netsplit.Drill.Clock', 'shift');
 

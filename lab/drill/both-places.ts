@@ -1,4 +1,4 @@
-/** Each node of a deploy reports the lines of its own version. This makes them lines of the working tree, with the old ones beside them. */
+/** In a deploy, each node reports source locations in its own version. Maps them to the working tree, keeping the old location too. */
 import type { DrillEvent, DrillHistory, Label, Timeline } from '../history/drill';
 import type { Place } from '../history/place';
 import type { Version } from '../history/versions';
@@ -8,7 +8,7 @@ type PlaceOf = (place: Place, version: Version) => Place;
 
 export function withBothPlaces(history: DrillHistory, placeOf: PlaceOf): DrillHistory {
   const { drill, landmarks, clusters, deploy } = history;
-  // Looks share their unchanged parts.
+  // Memoized, because looks share the objects that did not change between them.
   const copies = new Map<object, unknown>();
   const placed = <T>(value: T, version: Version | undefined): T => {
     if (typeof value !== 'object' || value === null || !version) return value;

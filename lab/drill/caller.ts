@@ -10,10 +10,13 @@ export type Wanted = Pick<CallOutcome, 'call' | 'key'>;
 const replyTimeoutMs = 60_000;
 
 export class Caller {
-  /** By call and key. */
+  /** The results of `start` calls, keyed by call index and key. */
   readonly #started = new Map<string, Started & { readonly on: Member }>();
   readonly #lastReads = new WeakMap<Member, string>();
-  /** A pid is worthless after a fault: its process may have moved. Later keys are used up before the next one. */
+  /**
+   * Pids returned for keys up to this one are stale, since a fault may have moved their processes. Higher keys are used only between two
+   * faults, so their pids stay valid.
+   */
   #lastStaleKey = 0;
 
   constructor(
@@ -25,7 +28,7 @@ export class Caller {
     return this.calls.flatMap((call, index) => (call.role === role ? [index] : []));
   }
 
-  /** Each of these calls for each key, or once if it has none. */
+  /** Pairs each call with each key. A call that takes no key appears once. */
   forKeys(calls: readonly number[], keys: readonly number[]): readonly Wanted[] {
     const hasKey = (call: number) => this.calls[call]?.role === 'start' || takesKey(this.calls[call]?.text ?? '');
     return calls.flatMap((call) => (hasKey(call) ? keys : keys.slice(0, 1)).map((key) => ({ call, key })));
@@ -35,7 +38,10 @@ export class Caller {
     this.#lastStaleKey = lastKey;
   }
 
-  /** Leaves out the calls that this node cannot make. What is `unjudged` may fail, as a read of a key that does not exist yet. */
+  /**
+   * Makes the calls on `member`, skipping those that it cannot make. With `unjudged` the outcomes are not recorded, so the calls may fail,
+   * like a read of a key that does not exist yet.
+   */
   async make(member: Member, wanted: readonly Wanted[], i: number, unjudged = false): Promise<readonly AgentOutcome[]> {
     const calls = wanted.flatMap(({ call, key }) => {
       const { role, text = '', only } = this.calls[call] ?? {};
@@ -61,11 +67,11 @@ export class Caller {
 
   #startedFor(member: Member, call: number, key: number, text: string): string | undefined {
     const starts = this.withRole('start').filter((index) => index < call);
-    // Only a start of the other version is passed over.
+    // Use the nearest preceding `start`, skipping only version-specific ones that have no result for this key.
     const index = starts.filter((each) => !this.calls[each]?.only || this.#started.has(`${each} ${key}`)).at(-1);
     const started = this.#started.get(`${index} ${key}`);
     if (!started || (started.isPid && key <= this.#lastStaleKey)) return undefined;
-    // The drill itself must not carry a struct to the other version.
+    // Skip a call that would pass a whole struct to the other version: the drill itself would cause that clash.
     return started.isMap && started.on.version !== member.version && /\bstarted\b(?!\.)/.test(text) ? undefined : started.term;
   }
 }

@@ -4,13 +4,13 @@ import type { Template } from '../database/isolation';
 import { thisMachine } from '../nodes/machine';
 
 export interface Capacity {
-  /** Beside the control run. */
+  /** The number of concurrent clusters, not counting the control run. */
   readonly clusters: number;
-  /** The most connections for one Repo on one node. */
+  /** The maximum pool size of one Repo on one node. */
   readonly poolLimit: number;
 }
 
-/** Nodes mostly wait, and their boots are what a core limits. */
+/** Nodes are mostly idle, so the CPU limits only how many can boot at once. */
 const nodesPerCore = 6;
 const bytesPerNode = 300e6;
 /** A small pool, and a connection for notifications. */
@@ -25,7 +25,7 @@ export function capacityOf(
   // Some connections are left to the server's other users.
   const connections = template ? (template.freeConnections * 0.8) / template.repos : Number.POSITIVE_INFINITY;
   const room = Math.min(machine.cores * nodesPerCore, machine.bytes / bytesPerNode, connections / connectionsPerRepo);
-  // The control run is one more node, and so is the one that `replace` or `console` adds.
+  // Reserve two nodes: one for the control run, and one that `replace` or `console` adds.
   const clusters = Math.max(1, Math.min(wanted, Math.floor((room - 2) / nodes)));
   return { clusters, poolLimit: Math.max(2, Math.min(100, Math.floor(connections / (clusters * nodes + 2)) - 1)) };
 }

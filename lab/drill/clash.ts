@@ -1,4 +1,7 @@
-/** What only the mixture of two versions breaks, as findings: what crosses them, where each has it, and the two releases that avoid it. */
+/**
+ * Builds findings for failures that occur only when two versions are mixed. Each names the incompatibility, its location in both versions,
+ * and a two-step release that avoids it.
+ */
 import { shortened } from '../../core/text/words';
 import type { DrillHistory, Timeline } from '../history/drill';
 import type { Place } from '../history/place';
@@ -9,11 +12,11 @@ import { describeFailure } from './failure';
 import type { DrillFailure } from './result';
 
 interface Kind {
-  /** Its group, if it has one, tells two clashes of this kind apart. */
+  /** Matches the error text. A capture group, if present, distinguishes clashes of this kind. */
   readonly error: RegExp;
   readonly what: string;
   readonly releases: readonly [string, string];
-  /** The caller's line says more than that of the process that failed. */
+  /** Whether to prefer the caller's location to that of the crashed process. */
   readonly isAtCaller?: boolean;
 }
 
@@ -63,7 +66,7 @@ function kindOf({ raised, problem }: Suspect): { readonly kind: Kind; readonly k
 
 type Failure = Omit<DrillFailure, 'runs' | 'cluster'>;
 
-/** An exit or a loss that comes with an exception is taken for its consequence. */
+/** Groups the clashes into failures. An exit or data loss that accompanies an exception is treated as its consequence. */
 export function describeClashes(history: DrillHistory, timeline: Timeline, clashes: readonly Suspect[]): readonly Failure[] {
   const rank = (each: Suspect) => {
     if (!each.problem.place) return 3;
@@ -98,7 +101,7 @@ export function describeClashes(history: DrillHistory, timeline: Timeline, clash
       details,
     };
   };
-  // A change that one module drops in silence has nothing to do with another module's exception.
+  // A change that one module silently ignores is unrelated to an exception in another module.
   const isApart = ({ problem }: Suspect) =>
     raised.length === 0 || (problem.kind === 'change-unheard' && !raised.some((each) => each.problem.place?.path === problem.place?.path));
   const quiet = causesOf(others.filter(isApart)).map((cause) => describe(cause, data));
@@ -123,7 +126,10 @@ export function describeClashes(history: DrillHistory, timeline: Timeline, clash
   return [...loud, ...quiet];
 }
 
-/** For an error of the database, the new version's place is the migration that names what the error does. */
+/**
+ * Returns one detail line for each version's location. For a database error, the new location is the migration that mentions the column,
+ * table or constraint in the error.
+ */
 function placesOf({ drill, deploy }: DrillHistory, place: Place, sqlError: string | undefined): readonly string[] {
   const name = /(?:column|relation|constraint|field) ["`:]*(?:\w+\.)?(\w+)/.exec(sqlError ?? '')?.[1];
   const migrations = sqlError === undefined ? [] : (deploy?.migrations ?? []);

@@ -27,7 +27,7 @@ export interface ClusterOptions {
   readonly signal: AbortSignal;
   /** Runs in each new VM before the application starts. */
   prepare(node: LabNode, version?: Version): Promise<void>;
-  /** Receives errors that happen while nobody waits for them. */
+  /** Receives errors from background work that no caller awaits. */
   fail(error: unknown): void;
 }
 
@@ -45,7 +45,7 @@ export class Cluster extends Recorder {
     super(options.signal);
   }
 
-  /** The nodes with the application, in the order of their labels. */
+  /** The nodes that have the application (not the console), sorted by label. */
   get members(): readonly Member[] {
     return withApplication(this.#members);
   }
@@ -91,7 +91,7 @@ export class Cluster extends Recorder {
     await this.race(this.#discovery.connectEarly(members));
     for (const member of members) member.booted = this.#boot(member).catch(this.options.fail);
     await this.race(Promise.all(members.map((member) => this.#untilBootedOrStalled(member))));
-    // A boot that waits for a node which the drill lacks would otherwise run into its timeout.
+    // Fail early: a boot that waits for a node outside the drill would otherwise hang until its timeout.
     await this.checkNames();
   }
 
@@ -100,7 +100,7 @@ export class Cluster extends Recorder {
     await this.race(Promise.all(this.members.map(({ booted }) => booted)));
   }
 
-  /** Boots a new node, or one that has ended with its old name and files. */
+  /** Boots a new node, or restarts a terminated one with its previous name and files. */
   async boot(label: Label): Promise<void> {
     await this.load([label]);
     await this.start([label]);
@@ -171,7 +171,7 @@ export class Cluster extends Recorder {
     if (label !== undefined) this.#tickMs = await this.race(tickMsOn(this.member(label).node));
   }
 
-  /** The ends of closed links stay silent on the `unaware` nodes. */
+  /** Sets the state of the links between `sides`. The `unaware` nodes see a closed link as silent rather than closed. */
   setLinks(state: LinkState, sides: readonly (readonly Label[])[] = [], unaware?: readonly Label[]): void {
     this.group.relay.set(state, sides, unaware);
     this.record({ type: 'links', state, sides, ...(state !== 'open' && { tickMs: this.tickMs }), ...(unaware && { unaware }) });
@@ -204,20 +204,22 @@ export class Cluster extends Recorder {
 
   #set(member: Member, state: NodeState, cause: Cause = {}): void {
     member.state = state;
-    // Another program may get its port.
+    // Remove the route to a dead node, since another program may reuse its port.
     if (!isAlive(member)) this.group.relay.route(member.node.label, undefined);
     const version = state === 'booting' && member.version;
     this.record({ type: 'node', node: member.node.label, state, ...cause, ...(version && { version }) });
   }
 
-  /** Every node learns the ports first: `:global` connects a node to all peers of the one that it meets. */
+  /**
+   * Makes `newcomers` reachable. All nodes get the ports first, because `:global` connects a new node to every peer of its first contact.
+   */
   async #admit(newcomers: readonly Member[], state: NodeState): Promise<void> {
     const present = [...this.#members.values()].filter(
       (member) => newcomers.includes(member) || (isAlive(member) && member.state !== 'loaded' && member.state !== 'frozen'),
     );
     const labels = [...this.#members.keys()];
     await this.#discovery.tell(present, (node) => this.group.introduce(node, this.options.names, labels));
-    // The others still look for the previous life of a node that restarts.
+    // Refresh the discovery list: the other nodes may still list a restarting node from its previous run.
     await this.#discovery.advertise(newcomers);
     for (const member of newcomers) {
       this.#set(member, state);
@@ -232,7 +234,7 @@ export class Cluster extends Recorder {
     if (!failure) {
       if (member.exit) return this.#end(member, 'exited', member.exit);
       this.#set(member, 'up');
-      // The application may leave out its discovery child in this Mix environment.
+      // Connect the node regardless, since the application may not start its discovery process in this Mix environment.
       return this.#discovery.keepConnected(member);
     }
     const { state, cause } = await explainFailedBoot(member, failure, this.options);
@@ -245,7 +247,7 @@ export class Cluster extends Recorder {
     else await member.booted;
   }
 
-  /** In a release, the exit of an application ends its node. */
+  /** Records the report. If one of the `fatal` (permanent) applications exited, terminates the node, as a release would. */
   #onReport(member: Member, report: Report, fatal: readonly string[]): void {
     if (!isAlive(member)) return;
     this.record({ type: 'report', node: member.node.label, report });

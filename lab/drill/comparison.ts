@@ -1,4 +1,4 @@
-/** Compares the elements of the observed values. A value may have very many, so the history gets only those that tell something. */
+/** Diffs the observed values element by element. Values can be large, so the history stores only a sample of the relevant elements. */
 import { createHash } from 'node:crypto';
 import { shortened } from '../../core/text/words';
 import type { Elements, Label, Look, ObservedValue } from '../history/drill';
@@ -15,10 +15,10 @@ interface Value {
 export class Comparison {
   /** The digest of the value after the setup. */
   expected: string | undefined;
-  /** By digest: the values of the last look that had any, and the expected one. */
+  /** The expected value and those of the latest look that observed any, keyed by digest. */
   #values = new Map<string, Value>();
 
-  /** `hide` masks a text. It comes before any cut, which could take away what shows that a secret follows. */
+  /** `hide` masks secrets. It runs before truncation, which could remove the prefix that identifies a secret. */
   constructor(
     private readonly names: ReadonlyMap<Label, string>,
     private readonly hide: (text: string) => string,
@@ -29,7 +29,9 @@ export class Comparison {
     return [...this.#values.keys()];
   }
 
-  /** Takes the answers to one look. */
+  /**
+   * Takes all nodes' replies to one look, and replaces each element list with its differences from the other nodes and the expected value.
+   */
   compare(looks: readonly (AgentLook | undefined)[]): readonly (Look | undefined)[] {
     const values = new Map<string, Value>();
     for (const observed of looks.map((look) => look?.observed)) {
@@ -76,7 +78,7 @@ export class Comparison {
   }
 }
 
-/** Each of `others` takes away one equal element. */
+/** Multiset difference: each entry of `others` removes one equal element. */
 function without(elements: readonly string[], others: readonly string[]): readonly string[] {
   const counts = new Map<string, number>();
   for (const other of others) counts.set(other, (counts.get(other) ?? 0) + 1);
@@ -87,7 +89,7 @@ function without(elements: readonly string[], others: readonly string[]): readon
   });
 }
 
-/** Of a long element, its start and the place where it first differs from the most similar of `others`. */
+/** Shortens a long element to its start plus the part where it first differs from the most similar of `others`. */
 function aroundDifference(element: string, others: readonly string[]): string {
   const sharedWith = (other: string) => {
     let length = 0;

@@ -2,7 +2,7 @@
 import { LabError } from '../error';
 import type { DrillSpec } from './spec';
 
-/** By default it is named as a release's `remote` command names its shell. `members` are the names of the other nodes. */
+/** Returns the console's name, by default like that of a release's `remote` shell. `members` are the other nodes' names. */
 export function consoleNameOf({ consoleName, place }: DrillSpec, members: readonly string[]): string {
   const [first = ''] = members;
   if (consoleName === undefined) return `rem-3f9c-${first}`;

@@ -1,4 +1,4 @@
-/** The control run: one node alone, without faults. What goes wrong there too is not the cluster's doing. */
+/** The control run: a single node without faults. Problems that also occur there are not blamed on clustering. */
 import { excerpt, LabError } from '../error';
 import type { DrillHistory, Timeline } from '../history/drill';
 import { writesBeforeOutages } from '../oracles/drill/availability';
@@ -6,7 +6,7 @@ import type { Stage } from './stage';
 
 type History = Pick<DrillHistory, 'clusters'> & { control: Timeline };
 
-/** How long it runs before the first cluster, if it cannot run beside it. */
+/** How long the control runs before the first cluster when the two cannot run concurrently. */
 const firstRunMs = 5000;
 /** The control node may have booted a little later than the cluster. */
 const marginMs = 3000;
@@ -19,7 +19,10 @@ export class Control {
   ready: Promise<Stage> | undefined;
   #exercised: Promise<void> | undefined;
 
-  /** `runsAlone`: it would share a store with the clusters, so it runs before them. Otherwise it lives as long as the drill. */
+  /**
+   * With `runsAlone`, the control runs before the clusters, because it would share a store with them. Otherwise it runs throughout the
+   * drill.
+   */
   constructor(
     private readonly open: () => Promise<Stage>,
     private readonly runsAlone: boolean,
@@ -41,7 +44,7 @@ export class Control {
     return this.ready;
   }
 
-  /** A crash may come from a timer, so the control must get as old as the cluster was at any crash that it has not had itself. */
+  /** Runs the control until its uptime exceeds the time of each crash seen only in a cluster, since a timer may have caused the crash. */
   async outlastCrashes(history: History): Promise<void> {
     let stage = await this.ready;
     const known = new Set(crashesOf(history.control).map(({ place }) => place));
@@ -56,7 +59,7 @@ export class Control {
     history.control = stage.timeline;
   }
 
-  /** An error may come from the number of writes, as when a queue is full. So the control makes as many as a cluster had at its outage. */
+  /** Makes as many writes on the control as a cluster had made at its outage, since volume alone can cause errors (e.g. a full queue). */
   async outlastOutages(history: DrillHistory): Promise<void> {
     const count = this.runsAlone ? 0 : writesBeforeOutages(history);
     if (count === 0) return;
@@ -64,7 +67,10 @@ export class Control {
     await (await this.ready)?.writeUpTo(count, catchUpMs);
   }
 
-  /** Likewise, a call may fail or crash a process once a room is full, and a field may return to its first value. */
+  /**
+   * Repeats the changes on the control up to `rounds`. Repetition alone can cause a failure or crash (e.g. a full room), or bring a field
+   * back to its initial value.
+   */
   async outlastChanges(rounds: number): Promise<void> {
     const stage = await this.ready;
     if (stage && !this.runsAlone) await this.#changeUpTo(stage, rounds);
@@ -80,18 +86,21 @@ export class Control {
     if (await traffic.remove()) await stage.hold(500);
   }
 
-  /** Call it for a new cluster of which no node is up. An application that does not run alone either is bad input, not a finding. */
+  /**
+   * Throws if the application does not run on a single node either, which is bad input rather than a finding. Call it when no node of a new
+   * cluster came up.
+   */
   async checkRunsAlone({ cluster }: Stage, mixEnv: string): Promise<void> {
     const control = await this.ready;
     const [[first], [alone]] = [cluster.members, control?.cluster.members ?? []];
     if (!control || !first || !alone) return;
     const hasFailed = () => alone.state !== 'up' && alone.state !== 'booting';
     if (!this.runsAlone && !hasFailed()) await control.until(hasFailed, marginMs);
-    // One that waits for a quorum never finishes its boot alone.
+    // A node that waits for a quorum never finishes booting alone.
     const isWaiting = alone.state === 'booting' || alone.state === 'boot-hung';
     if (alone.state === 'up' || (isWaiting && first.state !== 'boot-hung' && !(this.runsAlone && first.bootError))) return;
     const advice = `the application exits even on one node. Fix it so that \`MIX_ENV=${mixEnv} mix run --no-halt\` keeps running.`;
-    // The exit of an application only says `shutdown`.
+    // An application's exit reason is just `shutdown`, so look for the crash behind it.
     const crashes = cluster.events.flatMap((event) => (event.type === 'report' && event.report.kind === 'crash' ? [event.report] : []));
     const crash = crashes.filter(({ place }) => place).at(-1) ?? crashes.at(-1);
     const cause = crash && `${crash.module} crashed${crash.place ? ` at ${crash.place.path}:${crash.place.line}` : ''}: ${crash.reason}`;
@@ -108,7 +117,7 @@ export class Control {
       await stage.settleAfterBoot();
       await stage.setUp();
     };
-    // The expressions may need a quorum. Those that never work are reported from a cluster.
+    // Ignore errors: the expressions may need a quorum. If they never work, a cluster run reports that.
     this.#exercised = exercise().catch(() => {});
     return stage;
   }

@@ -1,4 +1,4 @@
-/** What a drill watched, and what it did not. */
+/** Summarizes which parts of the application a drill checked and which it did not. */
 
 import { counted, enumerated, shortened } from '../../core/text/words';
 import type { DrillHistory, Look } from '../history/drill';
@@ -18,9 +18,9 @@ import type { DrillResult, ScenarioOutcome } from './result';
 import { trafficCoverage } from './traffic-coverage';
 
 export interface Coverage extends Pick<DrillResult, 'watched' | 'coverage' | 'caveat' | 'splitRead'> {
-  /** What weakens a pass. */
+  /** Coverage gaps that make a pass less conclusive. */
   readonly gaps: readonly string[];
-  /** Whether there was anything of the user's own to check, besides that the application stays up. */
+  /** Whether the drill checked any of the user's own code, beyond the application staying up. */
   readonly checked: boolean;
   /** Why a check that the user asked for could not be made. */
   readonly doubt: string | undefined;
@@ -189,7 +189,7 @@ export function coverageOf(history: DrillHistory, baseline: Baseline, examinatio
     gaps,
     ...(split && { splitRead: predicate?.text ?? `${split.text} in [true, node(), :leader, :primary, :master]` }),
     ...(traffic.caveat && { caveat: traffic.caveat }),
-    // What the user wrote beside the explored calls still counts.
+    // With a caveat the explored calls do not count, but expressions that the user wrote still do.
     checked: traffic.caveat
       ? own.expressions.length > traffic.checked.length || (amounts.length > 0 && !!expressions.setup)
       : amounts.length > 0,
@@ -197,14 +197,14 @@ export function coverageOf(history: DrillHistory, baseline: Baseline, examinatio
   };
 }
 
-/** The user can correct an invariant that raises or returns no boolean. One that is slow during a fault is to be expected. */
+/** Returns advice for an invariant that raised or returned a non-boolean. Timeouts are ignored, since they are expected during a fault. */
 function unreadGap(name: string, unread: readonly string[]): string | undefined {
   const prefix = `the invariant ${JSON.stringify(name)}: `;
   const why = unread.find((what) => what.startsWith(prefix) && what !== `${prefix}no answer`)?.slice(prefix.length);
   return why && `"${name}" was not checked while it failed (${shortened(why, 100)}). Make it return true or false then too.`;
 }
 
-/** One clean `boot-together` says little: a race between booting nodes shows only in some runs. */
+/** Advises repeating `boot-together` if it passed in a single run, since boot races are intermittent. */
 export function adviceOn(scenarios: readonly ScenarioOutcome[]): readonly string[] {
   const isCleanOnce = scenarios.some(
     ({ scenario, status, runs }) => scenario === 'boot-together' && (status === 'passed' || status === 'survived') && runs.of === 1,
@@ -212,7 +212,7 @@ export function adviceOn(scenarios: readonly ScenarioOutcome[]): readonly string
   return isCleanOnce ? ['boot-together ran once, and boot races are intermittent. Try --scenario boot-together --repeat 10.'] : [];
 }
 
-/** Claims nothing about writes that were not checked. */
+/** Summarizes the writes, without claiming that unchecked ones survived. */
 function writesText({ acknowledged, indeterminate, lost, duplicated, unchecked }: NonNullable<Coverage['watched']['writes']>): string {
   const made = `Writes: ${acknowledged} acknowledged, ${indeterminate} indeterminate`;
   const fates = `${lost} lost, ${duplicated} duplicated`;

@@ -1,4 +1,7 @@
-/** The message behind a clash: who sends it, and the clause that only the sender's version has. A stack trace shows neither. */
+/**
+ * Finds the message that caused a version clash: its sender, and the handler clause that only the sender's version has. A stack trace shows
+ * neither.
+ */
 import type { DrillHistory } from '../history/drill';
 import type { Place } from '../history/place';
 import type { Clause, Version } from '../history/versions';
@@ -27,7 +30,10 @@ function explains(clause: Clause, { raised, problem }: Suspect): boolean {
   return clause.version !== raised.version && clause.message === raised.message;
 }
 
-/** `suspects` are one finding. A new message comes first, since its lines are those of the working tree. */
+/**
+ * Returns the message that best explains `suspects`, which form one finding. Prefers a clause in the failing module, then one of the new
+ * version, whose lines match the working tree.
+ */
 export function crossingOf({ deploy }: DrillHistory, suspects: readonly Suspect[]): Crossing | undefined {
   const fitting = (deploy?.clauses ?? []).flatMap((clause) => {
     const suspect = suspects.find((each) => explains(clause, each));

@@ -1,4 +1,4 @@
-/** What the nodes of a cluster find of each other, in place of DNS or Kubernetes, and when they connect. */
+/** Simulates node discovery (DNS or Kubernetes): controls which peers the nodes find and when they connect. */
 import type { Label } from '../history/drill';
 import type { LabNode } from '../nodes/node';
 import { event, type NoArgument, request } from '../nodes/protocol';
@@ -11,7 +11,7 @@ const keepConnected = request<NoArgument, null>('Netsplit.Cluster', 'keep_connec
 export const discovers = request<NoArgument, boolean>('Netsplit.Cluster', 'discovers?');
 export const discoveryStarted = event<null>('discovery_started');
 
-/** Connects a node to those that it can find. A failure shows in what the nodes see. */
+/** Connects a node to the peers that it can discover. Errors are ignored, since later looks reveal a missing connection. */
 export async function joinPeers(node: LabNode): Promise<void> {
   await node.call(join, {}, bootingTimeoutMs).catch(() => {});
 }
@@ -28,7 +28,9 @@ export class Discovery {
     return this.recorder.race(Promise.all(members.map((member) => unlessEnded(member, work(member.node)))));
   }
 
-  /** Tells the running nodes and `newcomers` what discovery finds. One list follows the other, so that no node keeps an older one. */
+  /**
+   * Sends the list of discoverable nodes to running nodes and `newcomers`. Sends are serialized, so that no node ends up with a stale list.
+   */
   advertise(newcomers: readonly Member[] = []): Promise<unknown> {
     const send = () => {
       const running = [...this.members.values()].filter(({ state }) => state === 'booting' || state === 'up');
@@ -52,7 +54,7 @@ export class Discovery {
     await unlessEnded(member, member.node.call(keepConnected, {}));
   }
 
-  /** With a discovery library the node connects where the application starts that. */
+  /** Connects the nodes before the application starts, unless it uses a discovery library: then they connect when that library starts. */
   async connectEarly(members: readonly Member[]): Promise<void> {
     if (await members[0]?.node.call(discovers, {})) return;
     await this.reveal(members);

@@ -1,4 +1,4 @@
-/** Writes the drill of a command line as a `.drill.exs` file. */
+/** Converts a drill given on the command line into a `.drill.exs` file. */
 
 import { elixirString, fileStemOf } from '../../core/text/elixir';
 import { clause } from '../source';
@@ -43,14 +43,14 @@ export function drillFileOf(spec: DrillSpec): { name: string; text: string } {
   };
 }
 
-/** An earlier release can read a file that needs nothing newer. */
+/** Returns the lowest file format version that supports the drill, so that older Netsplit releases can read the file. */
 function versionOf({ nodeNames, calls = [], from, scenarios }: DrillSpec): number {
   if (nodeNames) return 4;
   if (calls.some(({ role }) => role === 'remove')) return 3;
   return from || calls.length > 0 || scenarios?.includes('database-cut') ? 2 : 1;
 }
 
-/** A drill is named after what it checks, and the first function that this calls. */
+/** Derives the file name's subject and the title from the drill's main check and the first function that it calls. */
 function purposeOf({ invariants = [], write, observe, setup, calls = [], from }: DrillSpec): { subject: string; title: string } {
   if (from) return { subject: 'deploy', title: `the deploy from ${from} breaks nothing` };
   if (calls.length > 0) return { subject: 'explored', title: 'the calls keep working, and their state survives' };

@@ -21,35 +21,37 @@ import { listedNodes, type Traits, traitsOf } from './traits';
 export type DrillPlanner = (lab: Lab) => Promise<readonly DrillSpec[]>;
 
 export interface DrillOptions extends LabOptions {
-  /** These hold for every drill, in place of its own. */
+  /** Settings that override those of every drill. */
   readonly overrides: Partial<DrillSpec>;
-  /** Counts from the first scenario. */
+  /** The time limit, measured from the start of the first scenario. */
   readonly budgetMs?: number | undefined;
-  /** Divides drills, and the chains of one that has the default scenarios. */
+  /** Runs only this shard of the drills. A drill with the default scenarios is also sharded by scenario chain. */
   readonly shard?: Shard | undefined;
-  /** The clusters share a store, whether or not the project shows it. */
+  /** Runs one cluster at a time, as if they shared a store, even if none was detected. */
   readonly serial?: boolean;
-  /** Adds calls to each drill that has none. If they are not confirmed, no drill runs. */
+  /** Adds automatically found calls to each drill that has none. No drill runs unless the user confirms them. */
   readonly explore?: ExploreOptions | undefined;
   onEvent(event: DrillProgress): void;
 }
 
-/** Unless `MIX_ENV` is set. The `test` environment often turns off what a drill is about: queues, discovery, singletons. */
+/**
+ * The default when `MIX_ENV` is unset. Not `test`, which often disables the features that drills exercise: queues, discovery, singletons.
+ */
 export const drillMixEnv = 'dev';
 
-/** An abort during the scenarios ends the run with the results so far. Before them it rejects. */
+/** Plans and runs the drills. If aborted, resolves with partial results once scenarios have started, and rejects before that. */
 export async function drill(planner: DrillPlanner, options: DrillOptions): Promise<DrillRun> {
   try {
     return await planAndRun(planner, options);
   } catch (error) {
-    // It may quote the application's output.
+    // The message may quote application output that contains secrets.
     if (error instanceof LabError) error.message = mask(error.message);
     throw error;
   }
 }
 
 async function planAndRun(planner: DrillPlanner, options: DrillOptions): Promise<DrillRun> {
-  // A wrong size is reported before the project is compiled.
+  // Validate the cluster size before compiling the project.
   sizeOf(withOverrides({}, options.overrides), options.nodeNames?.length ?? 0);
   if (options.overrides.from !== undefined) await checkRef(options.cwd, options.env, options.overrides.from);
   const lab = await openLab(options, { mixEnv: drillMixEnv, inGroups: true });
@@ -154,11 +156,11 @@ async function runDrills(
       if (fatal) history.stopped = fatal;
       else {
         onEvent({ type: 'started', drill: planned.outline });
-        // A step can take many seconds.
+        // Refresh the estimate periodically, since a step can take many seconds.
         const ticker = setInterval(showProgress, 1000);
         const running = runner.run().finally(() => clearInterval(ticker));
         await running.catch((error) => {
-          // A wrong expression is the fault of its own drill, so the others still run.
+          // An invalid expression stops only its own drill; the others still run.
           const isOwn = error instanceof ExpressionError && drills.length > 1;
           const stop = stopOf(error, options.signal);
           if (stop) history.stopped = stop;

@@ -1,29 +1,29 @@
-/** How long a run of drills will still take, at the pace that it has had so far. All times are in milliseconds. */
+/** Estimates the remaining time of a drill run from its pace so far. All times are in milliseconds. */
 import type { Outline, ScenarioName } from '../history/drill';
 import { scenarios } from './scenarios/index';
 
 /** One run of a scenario. */
 interface Slot {
   readonly name: ScenarioName;
-  /** For a small application on an idle machine. */
+  /** The typical duration for a small application on an idle machine. */
   readonly usualMs: number;
   began?: number;
   ended?: number;
 }
 
-/** A drill's chains in the order in which they start. `clusters` of them run side by side. */
+/** A drill's scenario chains in start order. Up to `clusters` chains run concurrently. */
 export interface Timetable {
   readonly clusters: number;
   readonly chains: readonly (readonly Slot[])[];
 }
 
-/** The `seconds` of a scenario are for three nodes. These scenarios do something to each node in turn. */
+/** Scenarios that act on each node in turn, so their duration scales with the cluster. Their `seconds` assume three nodes. */
 const perNode: readonly ScenarioName[] = ['boot', 'rolling', 'replace', 'deploy'];
 
-/** The usual pace counts as much as this long a measurement. */
+/** Smooths the estimate: the pace is computed as if this much time had already passed at the typical pace. */
 const priorMs = 5000;
 
-/** A scenario that ends within this was skipped, and says nothing about the pace. */
+/** A scenario that ends this quickly was skipped, and is excluded from the pace. */
 const skippedMs = 100;
 
 export function timetableOf(
@@ -37,20 +37,20 @@ export function timetableOf(
   return { clusters, chains: Array.from({ length: repeat }, () => chains.map(slotsOf)).flat() };
 }
 
-/** Notes that a scenario of this name has begun or ended, in the first chain where it is next. */
+/** Records the start or end time of a scenario, in the first chain where it is next. */
 export function noteTime({ chains }: Timetable, name: ScenarioName, what: 'began' | 'ended', now: number): void {
   const next = chains.map((chain) => chain.find(({ ended }) => ended === undefined));
   const slot = next.find((each) => each?.name === name && (each.began === undefined) === (what === 'began'));
   if (slot) slot[what] = now;
 }
 
-/** The drills run one after the other, and `current` is the index of the one that runs. */
+/** Returns the estimated time left for the running drill (index `current`) and all later ones. */
 export function timeLeft(drills: readonly Timetable[], current: number, now: number): number {
   const pace = paceOf(drills, current, now);
   return drills.slice(current).reduce((sum, drill) => sum + leftOf(drill, pace, now), 0);
 }
 
-/** How many times longer than usual the scenarios take. One that still runs counts once it is slower than those that have ended. */
+/** Returns the ratio of actual to typical duration. A running scenario is included once it is slower than the finished ones. */
 function paceOf(drills: readonly Timetable[], current: number, now: number): number {
   const ratioOf = (slots: readonly Slot[]) =>
     slots.reduce((sum, slot) => sum + elapsedOf(slot, now), priorMs) / slots.reduce((sum, { usualMs }) => sum + usualMs, priorMs);
@@ -68,7 +68,7 @@ function elapsedOf({ began, ended }: Slot, now: number): number {
   return began === undefined ? 0 : (ended ?? now) - began;
 }
 
-/** Each chain that waits goes to the cluster that is free first. */
+/** Returns the time left for one drill, assigning each chain to the cluster that becomes free first. */
 function leftOf({ chains, clusters }: Timetable, pace: number, now: number): number {
   const ended = chains.flat().filter((slot) => slot.ended !== undefined);
   const slotLeft = (slot: Slot): number => {
@@ -76,7 +76,7 @@ function leftOf({ chains, clusters }: Timetable, pace: number, now: number): num
     // A repetition takes as long as the earlier ones.
     const same = ended.filter(({ name }) => name === slot.name);
     const expected = same.length > 0 ? same.reduce((sum, each) => sum + elapsedOf(each, now), 0) / same.length : slot.usualMs * pace;
-    // What is overdue is not about to end: the longer it has taken, the longer it will.
+    // Assume that an overdue scenario needs another quarter of its elapsed time.
     return Math.max(expected - elapsedOf(slot, now), elapsedOf(slot, now) / 4);
   };
   const busy = Array.from({ length: clusters }, () => 0);

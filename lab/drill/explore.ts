@@ -1,4 +1,6 @@
-/** `--explore`: lists the functions that use the application's processes, and rehearses them on two throw-away nodes of each version. */
+/**
+ * `--explore`: finds the functions that use the application's processes, and tries them on two temporary nodes per version (the rehearsal).
+ */
 import { setTimeout as delay } from 'node:timers/promises';
 import { LabError } from '../error';
 import type { NodeGroup } from '../group';
@@ -16,10 +18,10 @@ import type { Traits } from './traits';
 
 export interface ExploreOptions {
   readonly seed: number;
-  /** `Module`, `Module.function` or `Module.function/2`. */
+  /** Functions to include, as `Module`, `Module.function` or `Module.function/2`. */
   readonly added: readonly string[];
   readonly removed: readonly string[];
-  /** Comes before the application starts. Without its consent, no function is called. */
+  /** Asks for consent before the application starts. If it resolves to false, no function is called. */
   confirm(survey: Survey): Promise<boolean>;
 }
 
@@ -30,7 +32,7 @@ interface Rehearsal {
     readonly name: string;
     readonly arguments: readonly string[];
     readonly key: string | null;
-    /** The function whose result it takes. */
+    /** The function whose result this call takes as an argument. */
     readonly from: string | null;
   })[];
   readonly wrote: boolean;
@@ -42,14 +44,14 @@ type Choice = Omit<ExploreOptions, 'confirm'> & { readonly changed: readonly str
 
 const survey = request<Choice, Survey & { readonly unknown: readonly string[] }>('Netsplit.Explore', 'survey');
 const rehearse = request<{ functions: readonly string[]; preferred: Rehearsal['calls'] }, Rehearsal>('Netsplit.Explore', 'rehearse');
-/** The rehearsal waits until the application has restarted. */
+/** Sent when a trial call has broken the application. The agent then waits for a restart and `resume`. */
 const damaged = event<null>('rehearsal_damaged');
 
 const poolLimit = 5;
-/** Well beyond the rehearsal's own limit. */
+/** Well above the agent's own time limit for the rehearsal. */
 const rehearsalMs = 180_000;
 
-/** Returns nothing without consent. */
+/** Returns the calls to add to a drill, or undefined if the user declines. */
 export async function explore(
   lab: Lab,
   from: string | undefined,
@@ -78,13 +80,13 @@ export async function explore(
     const sides = await Promise.all([open('new'), ...(previous ? [open('old')] : [])]);
     const unknown = sides[0].unknown.find((pattern) => sides.every((side) => side.unknown.includes(pattern)));
     if (unknown) throw new LabError(`\`${unknown}\` is no module or public function of this project. --explore-list shows the names.`);
-    // A message that is harmless in one version may have an effect in the other.
+    // Exclude a function if either version excludes it: a message that is harmless in one may have side effects in the other.
     const leftOut = byName(sides.flatMap((side) => side.leftOut));
     const isAllowed = (each: string) => !leftOut.some((omission) => omission.name === each);
     const functions = [...new Set(sides.flatMap((side) => side.functions))].filter(isAllowed).sort();
     if (!(await confirm({ functions, leftOut }))) return undefined;
 
-    // The old version tries the new one's arguments first: values that only one of them accepts would clash by themselves.
+    // The old version tries the new one's arguments first, since values that only one version accepts would cause a false clash.
     const rehearsals: Rehearsal[] = [];
     for (const { node, fence, pair } of sides)
       rehearsals.push(
@@ -114,7 +116,7 @@ export async function explore(
 
 const byName = (omissions: readonly Omission[]): readonly Omission[] => [...new Map(omissions.map((each) => [each.name, each])).values()];
 
-/** If the application does not start here, the drill's own boots say whether that is an error. */
+/** Tries the functions on two nodes. A failed start only drops them: the drill's own boots decide whether it is an error. */
 async function rehearseOn(
   node: LabNode,
   pair: RehearsalPair,
@@ -147,7 +149,7 @@ async function rehearseOn(
   }
 }
 
-/** A call of the old version alone stays behind the one that it followed, which may be its start. */
+/** Merges both versions' calls. An old-only call stays after its predecessor, which may be the `start` that it depends on. */
 function merged(now: Rehearsal['calls'], old: Rehearsal['calls']): readonly Call[] {
   const calls: Call[] = now.map(({ role, text }) => {
     const same = old.find((call) => call.text === text);

@@ -1,4 +1,4 @@
-/** A cause as it is reported: its rule, its message, its place and the steps that led to it. */
+/** Turns a cause into a reported failure: rule, message, source location and the steps that led to it. */
 
 import { counted, enumerated, shortened } from '../../core/text/words';
 import { consoleLabel, type DrillEvent, type DrillHistory, type Report, type Timeline } from '../history/drill';
@@ -20,10 +20,10 @@ export function describeFailure(history: DrillHistory, timeline: Timeline, cause
   const all = [...cause.sightings, ...cause.consequences];
   const problems = cause.sightings.map(({ problem }) => problem);
   const { kind } = first.problem;
-  // A library's process may hold the name for the user's process below it.
+  // The name may belong to a library process whose child is the user's process. Fall back to that child's location.
   const below = kind === 'no-holder' ? cause.consequences.find(({ problem }) => problem.kind === 'runs-nowhere') : undefined;
   const place = first.problem.place ?? below?.problem.place ?? history.landmarks.application;
-  // Two states before and after show what the others look like.
+  // Two before/after examples are enough for a state reset.
   const detailed = kind === 'state-reset' ? all.slice(0, 2) : all;
   const details = withCrashesOnce([...new Set(detailed.flatMap(({ problem }) => problem.details))]);
   const sameKind = problems.filter((problem) => problem.kind === kind);
@@ -48,7 +48,7 @@ export function describeFailure(history: DrillHistory, timeline: Timeline, cause
   };
 }
 
-/** One line for a crash that several nodes have, or that is both a cause and a consequence. */
+/** Merges duplicate crash lines, which occur when several nodes have the crash or it is both a cause and a consequence. */
 function withCrashesOnce(details: readonly string[]): readonly string[] {
   const lines = new Map<string, { readonly nodes: Set<string>; text(nodes: string): string }>();
   for (const line of details) {
@@ -60,14 +60,14 @@ function withCrashesOnce(details: readonly string[]): readonly string[] {
   return [...lines.values()].map(({ nodes, text }) => text(nodesText([...nodes].sort())));
 }
 
-/** A problem that outlasted the wait may still end later. */
+/** Returns a hint about `--settle` for a problem that outlasted the recovery wait, since it might have resolved later. */
 function waitOf({ events }: Timeline, { lasting, at }: Sighting): readonly string[] {
   const wait = events.filter((event) => event.type === 'judged').find((event) => event.at === at);
   if (!lasting || !wait) return [];
   return [`The drill waited ${Math.round((at - wait.since) / 100) / 10} s for recovery. Use --settle to wait longer.`];
 }
 
-/** The fault, as the end of a sentence. */
+/** Describes the fault as a time clause, e.g. "after node b is killed". */
 function occasionOf({ fault, scenario, problem }: Sighting): string {
   if (problem.unaware) return `until ${nodesText(problem.unaware)} notices a partition`;
   if (!fault && scenario === 'steps') return 'before any fault';
@@ -103,10 +103,10 @@ function messageOf(problem: Problem, subjects: number, occasion: string): string
   return shortened(message.replace(/^the /, 'The '), longestMessage);
 }
 
-/** Each node may lack other writes. */
+/** Lists no labels for several nodes, because each may be missing different writes. */
 const lacking = (nodes: readonly string[]): string => (nodes.length > 1 ? 'at least one node' : nodesText(nodes));
 
-/** The message up to its occasion, unless the field has a shorter name for it. */
+/** Returns the message up to its time clause, or a shorter conventional wording such as "Two leaders". */
 function headlineOf(problem: Problem, subjects: number, written: number, observe = 'the state'): string {
   const { kind, nodes, count = 0 } = problem;
   const subject = shortened(problem.subject, 60);
@@ -210,7 +210,7 @@ function sentenceOf({ kind, subject, module, nodes, count = 0, runsOn, dead = []
   }
 }
 
-/** What the drill did up to the failure, and the reports that belong to it. */
+/** Returns the drill's actions up to the failure, merged with the related reports. */
 function stepsOf(
   { events }: Timeline,
   { sightings, consequences }: Cause,
@@ -237,7 +237,7 @@ function stepsOf(
     const key = `${event.node} ${event.report.kind === 'crash' || event.report.kind === 'child-exit' ? event.report.module : step.text}`;
     if (!reports.has(key)) reports.set(key, step);
   }
-  // An exit goes back to the first crash.
+  // For an exit, also keep the earliest reports, since the first crash is the root cause.
   const all = [...reports.values()];
   const earliest = isExit ? all.filter(({ node }) => node === first.problem.nodes[0]).slice(0, mostReports / 2) : [];
   return [...rowsOf(past), ...new Set([...earliest, ...all.slice(-mostReports)])].sort((one, other) => one.at - other.at);

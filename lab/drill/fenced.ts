@@ -1,4 +1,4 @@
-/** What a scenario still shows after something has met the fence. */
+/** Adjusts a scenario's result after the fence has blocked an outside access. */
 import type { DrillEvent } from '../history/drill';
 import { metText } from '../history/fence';
 
@@ -8,7 +8,10 @@ interface Outcome {
   readonly notes: readonly string[];
 }
 
-/** A refusal may crash a process or lose state, at once or in a later scenario, so no failure of that cluster is reported. */
+/**
+ * Replaces failures with a doubt once the fence has blocked anything in this cluster. A blocked access can crash a process or lose state,
+ * immediately or in a later scenario.
+ */
 export function behindFence<Run extends Outcome>(events: readonly DrillEvent[], from: number, to: number, run: Run): Run {
   const met = events.flatMap((event) => (event.type === 'fence' && event.at <= to ? [event] : []));
   const own = met.filter(({ at }) => at >= from);

@@ -233,7 +233,7 @@ const file: Check<HistoryFile> = object({
   drills: array(history),
 });
 
-/** Masks its secrets, which an earlier release did not. Throws a `LabError` that says what is wrong. */
+/** Parses and validates a history, and masks secrets, which files from older releases may contain. Throws a `LabError` if it is invalid. */
 export function parseHistoryFile(text: string): HistoryFile {
   const json = parseJson(text);
   const head: { format?: unknown; version?: unknown } = typeof json === 'object' && json !== null ? json : {};

@@ -1,4 +1,4 @@
-/** From a drill's history to its result. A pure function, so that a saved history gives the same result again. */
+/** Computes a drill's result from its history. Pure, so a saved history reproduces the same result. */
 
 import type { DrillHistory, ScenarioName, Timeline } from '../history/drill';
 import { baselineOf } from '../oracles/drill/baseline';
@@ -15,7 +15,7 @@ import type { DrillFailure, DrillResult, DrillStatus, ScenarioOutcome } from './
 interface Run {
   readonly scenario: ScenarioName;
   readonly durationMs: number;
-  /** Why it did not get to its end, or nothing can be concluded from it. */
+  /** Why the run is inconclusive or did not finish. Undefined if it is conclusive. */
   readonly doubt: string | undefined;
   readonly failures: readonly Omit<DrillFailure, 'runs'>[];
   readonly notes: readonly string[];
@@ -71,7 +71,7 @@ function runsOf(history: DrillHistory, timeline: Timeline, cluster: number, { si
 
 const conclusive = (runs: readonly Run[]) => runs.filter(({ doubt, failures }) => doubt === undefined || failures.length > 0);
 
-/** Each failure as it first showed, with the number of runs that have it. */
+/** Deduplicates failures by rule and location, keeping the first occurrence and counting the runs that had it. */
 function failuresOf(runs: readonly Run[]): readonly DrillFailure[] {
   const keyOf = ({ rule, place }: Omit<DrillFailure, 'runs'>) => `${rule} ${place.path}:${place.line}`;
   const found = new Map<string, DrillFailure>();

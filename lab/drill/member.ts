@@ -1,4 +1,4 @@
-/** One life of a node in a cluster. */
+/** A node of a cluster, from one boot to its exit. A restart creates a new member. */
 import { consoleLabel, type DrillEvent, type Label, type NodeState } from '../history/drill';
 import type { Version } from '../history/versions';
 import type { LabNode } from '../nodes/node';
@@ -6,32 +6,32 @@ import { AgentError } from '../nodes/vm';
 
 export type Cause = Pick<Extract<DrillEvent, { type: 'node' }>, 'reason' | 'place'>;
 
-/** It is `loaded` until its application starts. */
+/** A node and its state, which is `loaded` while the VM runs but the application has not been started. */
 export interface Member {
   readonly node: LabNode;
-  /** Only in a deploy. */
+  /** The version that the node runs. Set only in a deploy. */
   readonly version?: Version | undefined;
   state: NodeState | 'loaded';
-  /** Its discovery has started, so the other nodes connect to it. */
+  /** Whether the node's discovery has started, so that the other nodes connect to it. */
   isDiscoverable?: boolean;
-  /** The outcome of its boot is recorded. */
+  /** Resolves once the outcome of the boot has been recorded. */
   booted?: Promise<void>;
-  /** What to tell the user if the application boots nowhere. */
+  /** The error to report if the application boots on no node. */
   bootError?: Error;
   exit?: Cause;
 }
 
-/** For requests to a node that may be busy with its boot. */
+/** The timeout of requests to a node that may be busy booting. */
 export const bootingTimeoutMs = 20_000;
 
 export const isAlive = ({ state }: Member): boolean => ['loaded', 'booting', 'up', 'frozen', 'stopping'].includes(state);
 
-/** The nodes with the application, in the order of their labels. */
+/** Returns all members except the console, sorted by label. */
 export function withApplication(members: ReadonlyMap<Label, Member>): readonly Member[] {
   return [...members.values()].filter(({ node }) => node.label !== consoleLabel).sort((a, b) => a.node.label.localeCompare(b.node.label));
 }
 
-/** A node may exit at any time, which the timeline records. */
+/** Awaits `call`, rethrowing only agent errors from a live node. A node may exit at any time, and the timeline already records that. */
 export async function unlessEnded(member: Member, call: Promise<unknown>): Promise<void> {
   await call.catch((error) => (error instanceof AgentError && isAlive(member) ? Promise.reject(error) : undefined));
 }

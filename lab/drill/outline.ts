@@ -11,7 +11,9 @@ const scriptTimeoutMs = 120_000;
 
 const sum = (numbers: readonly number[]) => numbers.reduce((total, each) => total + each, 0);
 
-/** A flag for the size or the split replaces a file's value of the other one if they would not fit. */
+/**
+ * Applies command-line overrides. If an override of `nodes` or `split` contradicts the file's value of the other, that value is dropped.
+ */
 export function withOverrides(spec: DrillSpec, overrides: Partial<DrillSpec>): DrillSpec {
   const given = Object.fromEntries(Object.entries(overrides).filter(([, value]) => value !== undefined));
   const { nodes, split, ...rest }: DrillSpec = withDeploy({ ...spec, ...(overrides.from && { scenarios: [] }), ...given });
@@ -21,13 +23,16 @@ export function withOverrides(spec: DrillSpec, overrides: Partial<DrillSpec>): D
   return { ...rest, ...(keepsNodes && nodes !== undefined && { nodes }), ...(keepsSplit && split && { split }) };
 }
 
-/** With an old version, `deploy` runs in place of the default scenarios, or after the named ones. */
+/** If `from` is set, appends `deploy` to the explicit scenarios, or runs it instead of the default ones. */
 function withDeploy(spec: DrillSpec): DrillSpec {
   const { from, scenarios = [] } = spec;
   return from === undefined || scenarios.includes('deploy') ? spec : { ...spec, scenarios: [...scenarios, 'deploy'] };
 }
 
-/** Throws unless the drill can run on these many nodes. `named` is the number of nodes that `--node-name` or the configuration names. */
+/**
+ * Returns the node count and the split, or throws if they are invalid. `named` counts the nodes named by `--node-name` or the
+ * configuration.
+ */
 export function sizeOf(spec: DrillSpec, named: number): Pick<Outline, 'nodes' | 'split'> {
   const where = spec.place ? `${spec.place.path}:${spec.place.line}: ` : '';
   const nodes = spec.nodes ?? (spec.split ? sum(spec.split) : named > 1 ? named : 3);
@@ -44,7 +49,7 @@ export function sizeOf(spec: DrillSpec, named: number): Pick<Outline, 'nodes' | 
   return { nodes, split };
 }
 
-/** `application` names a drill that has no name. */
+/** Validates the spec and applies its defaults. `application` is the name for an unnamed drill. */
 export function outlineOf(spec: DrillSpec, root: string, application: string, named: number): Outline {
   const relative = ({ path: file, line }: Place): Place => ({ path: path.relative(root, path.resolve(root, file)), line });
   const place = spec.place && relative(spec.place);
@@ -81,7 +86,9 @@ export function nodeNamesOf({ nodeNames = [] }: DrillSpec, count: number): Reado
   return new Map(Array.from({ length: count }, (_, index) => [labelOf(index), nodeNameOf(nodeNames, index)]));
 }
 
-/** The scenarios of a chain run in order on one cluster. Named scenarios are one chain, but a script has its own cluster. */
+/**
+ * Groups the scenarios into chains, each run in order on one cluster. Explicit scenarios form one chain, except that a script gets its own.
+ */
 export function chainsOf({ scenarios }: DrillSpec, hasDatabase = false): readonly (readonly ScenarioName[])[] {
   if (scenarios?.includes('steps') && scenarios.length > 1) return [['steps'], scenarios.filter((name) => name !== 'steps')];
   return scenarios?.length ? [scenarios] : defaultChains.map((chain) => chain.filter((name) => hasDatabase || name !== 'database-cut'));

@@ -1,4 +1,4 @@
-/** A partition as real nodes see it: the links go silent, and each side notices at its own tick. */
+/** Simulates a realistic partition: the links go silent, then each side detects it at a different time, as with `net_ticktime`. */
 import { enumerated } from '../../core/text/words';
 import type { Holder, Label } from '../history/drill';
 import { isAbout, isExclusive, isUnanswered, overlapMs } from '../oracles/drill/invariants';
@@ -8,9 +8,9 @@ import type { Stage } from './stage';
 
 export interface Cut {
   readonly sides: readonly (readonly Label[])[];
-  /** The side that notices last: that of the holder, or else the smallest. */
+  /** The side that notices last: the one with the most important role or name, or else the smallest. */
   readonly last: readonly Label[];
-  /** The roles and names that this side held when the links went silent. */
+  /** The roles and names that the `last` side held when the links went silent. */
   readonly held: readonly Holder[];
 }
 
@@ -20,7 +20,7 @@ const reactionMs = 3000;
 /** Cuts the links between `sides`, without any node noticing. */
 export async function silence(stage: Stage, sides: Cut['sides']): Promise<Cut> {
   const { cluster } = stage;
-  // A leader that the database elects is not affected.
+  // Ignore Oban's leader: it is elected through the database, so a cut between nodes does not affect it.
   const heldBy = (label: Label) => stage.heldBy(label).filter(({ registry }) => registry !== 'oban');
   const bySize = [...sides].sort((a, b) => a.length - b.length);
   const [holder] = stage.byWeight(bySize.flat()).filter((label) => heldBy(label).length > 0);
@@ -34,7 +34,7 @@ export async function silence(stage: Stage, sides: Cut['sides']): Promise<Cut> {
   return { sides, last, held };
 }
 
-/** Lets the nodes notice a cut, the holder's side after the others have taken over. Returns whether all have noticed. */
+/** Makes the nodes detect the cut, delaying the `last` side so that the others can take over first. Returns whether all nodes noticed. */
 export async function notice(stage: Stage, { sides, last, held }: Cut): Promise<boolean> {
   const { cluster } = stage;
   const others = sides.flatMap((side) => (side === last ? [] : side));
@@ -50,7 +50,7 @@ export async function notice(stage: Stage, { sides, last, held }: Cut): Promise<
     stage.step(`${noticing(last)} last: the links close`);
     cluster.setLinks('closed', sides);
   };
-  // A slow look must not stretch the window beyond what real nodes can have.
+  // Close on a timer, so that a slow look cannot delay the last side for longer than `net_ticktime` would allow.
   const timer = setTimeout(close, longestWindowMs(cluster.tickMs));
   try {
     await stage.until(() => haveNoticed(stage, sides, others), stage.takeoverMs);
@@ -63,14 +63,15 @@ export async function notice(stage: Stage, { sides, last, held }: Cut): Promise<
   close();
 
   const isNoticed = await stage.until(() => haveNoticed(stage, sides, sides.flat()), stage.takeoverMs);
-  // `:global` may drop connections within a side too. An overlap that ends now was due to the window alone.
+  // Wait for each side to reconnect, since `:global` may drop connections within it, and for duplicate holders to resolve. A duplicate that
+  // resolves now was caused only by the detection delay.
   const isSingle = () => exclusiveHolders(stage).every((holders) => holders.length === 1);
   await stage.until(() => sides.every((side) => stage.watch.areConnected(side)) && isSingle(), reactionMs);
   stage.watch.isPatient = false;
   return isNoticed;
 }
 
-/** Waits for a takeover of what the holder gave up when it noticed the cut, such as a lock in the database. */
+/** Waits for the other sides to take over anything that the `last` side released on noticing the cut, such as a database lock. */
 export async function untilHandedOver(stage: Stage, cut: Cut): Promise<void> {
   const others = cut.sides.filter((side) => side !== cut.last).flat();
   const kept = new Set(cut.last.flatMap((label) => stage.heldBy(label)).map(nameKey));
@@ -79,8 +80,8 @@ export async function untilHandedOver(stage: Stage, cut: Cut): Promise<void> {
 }
 
 /**
- * Nodes that promote themselves at the same moment can each yield to the other's announcement. Then none of them leads, and a leader that
- * never steps down goes unchallenged. Apart from each other, they promote themselves again.
+ * Isolates the nodes of a leaderless `side` from each other, so that they promote themselves again. Nodes that promote themselves
+ * simultaneously can each yield to the other, which would hide an old leader that never steps down.
  */
 export async function challengeLeader(stage: Stage, side: readonly Label[]): Promise<void> {
   const state = stateOf(stage.timeline);
@@ -95,7 +96,7 @@ export async function challengeLeader(stage: Stage, side: readonly Label[]): Pro
   if (await stage.until(() => unchallenged.some(isChallenged), reactionMs)) await untilSteady(stage);
 }
 
-/** Watches the roles and unique names until they have had the same holders for long enough to confirm an overlap. */
+/** Waits until the holders of roles and unique names have been stable for long enough to confirm that two hold one at the same time. */
 export async function untilSteady(stage: Stage): Promise<void> {
   const invariants = stage.history.drill.invariants.filter(isExclusive);
   if (invariants.length === 0) return;

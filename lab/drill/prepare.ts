@@ -1,4 +1,4 @@
-/** Gives a new node the drill's code, and notes in the history where that leads in the user's. */
+/** Compiles the drill's expressions on a new node, and records in the history which of the user's functions they call. */
 import type { DrillHistory, Label } from '../history/drill';
 import type { Version } from '../history/versions';
 import type { LabNode } from '../nodes/node';
@@ -41,7 +41,7 @@ export async function prepareNode(
 
   if (version) await noteClauses(node, version, history);
 
-  // Places are those of the working tree, except for calls that it does not make.
+  // Take source locations from the new version, except for calls that only the old one makes.
   const described = history.drill.calls?.map((call, index) => {
     const { target, own } = prepared.calls.find((each) => each.index === index && (version !== 'old' || call.only === 'old')) ?? {};
     return { ...call, ...(target && { target }), ...(own && { own }) };

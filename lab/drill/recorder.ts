@@ -1,4 +1,4 @@
-/** The clock and the timeline of one cluster, and waits that end when it stops. */
+/** Records one cluster's timestamped events, and provides waits that abort when the cluster stops. */
 import { setTimeout as delay } from 'node:timers/promises';
 import type { DrillEvent } from '../history/drill';
 
@@ -19,7 +19,7 @@ export class Recorder {
     return Math.round(performance.now() - this.#began);
   }
 
-  /** Nothing is recorded once the cluster stops, since its nodes then end for no fault of their own. */
+  /** Appends an event. Once the cluster stops, only `scenario-end` is kept, since node exits are then caused by the teardown. */
   record(event: Untimed<DrillEvent>): void {
     if (!this.signal.aborted || event.type === 'scenario-end') this.events.push({ at: this.now(), ...event });
   }

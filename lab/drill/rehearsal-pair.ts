@@ -1,4 +1,7 @@
-/** The two throw-away nodes of a rehearsal. On one alone, a write that needs a replica fails, and an argument that crashes a peer does not. */
+/**
+ * The two temporary nodes on which `--explore` tries calls. A single node would fail writes that need a replica, and miss arguments that
+ * crash a peer.
+ */
 import { setTimeout as delay } from 'node:timers/promises';
 import type { NodeGroup } from '../group';
 import type { Label } from '../history/drill';

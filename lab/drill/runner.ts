@@ -22,7 +22,7 @@ import type { Traits } from './traits';
 export interface PlannedDrill {
   readonly spec: DrillSpec;
   readonly outline: Outline;
-  /** The version of `from`. */
+  /** The old version of the project, at the git ref `spec.from`. */
   readonly previous?: Previous | undefined;
   readonly chains: readonly (readonly ScenarioName[])[];
 }
@@ -32,16 +32,16 @@ export interface RunnerOptions {
   readonly signal: AbortSignal;
   nextValue(): number;
   onStep(text: string): void;
-  /** It is next on its cluster. */
+  /** Called when the scenario is next in its chain. */
   onScenarioStart(scenario: ScenarioName): void;
-  /** It has run, or will not. */
+  /** Called when the scenario has finished or been skipped. */
   onScenarioEnd(scenario: ScenarioName): void;
 }
 
-/** After this many clusters did not form, the scenarios that need one do not run. */
+/** After this many failed cluster boots in one repetition, scenarios that need a running cluster are skipped. */
 const maxFailedBoots = 2;
 
-/** Whether the first cluster is sure to boot one node after another. Otherwise the drill needs such a cluster for reference. */
+/** Whether the first cluster is certain to boot its nodes sequentially. If not, the drill boots a separate reference cluster that way. */
 function bootsAsUsual(chains: PlannedDrill['chains']): boolean {
   const { form = bootOneByOne, obstacle } = scenarios[chains[0]?.[0] ?? 'boot'];
   return form === bootOneByOne && (!obstacle || chains.flat().every((name) => !scenarios[name].form));
@@ -59,12 +59,12 @@ export class Runner {
   readonly #signal: AbortSignal;
   readonly #names: ReadonlyMap<Label, string>;
   readonly #stages: Stage[] = [];
-  /** By repetition. */
+  /** The number of failed cluster boots, keyed by repetition. */
   readonly #failedBoots = new Map<number, number>();
   readonly #control: Control;
   readonly #alone: Partial<Record<Version, Timeline>> = {};
   readonly #singleVersions: SingleVersions;
-  /** Resolves when a cluster that booted in the usual way has shown what is by design, or has failed to. */
+  /** Resolves once a sequentially booted cluster has provided the baseline of normal behaviour, or has failed to. */
   #reference: Promise<void> | undefined;
   #onUsualBoot = () => {};
 
@@ -122,7 +122,7 @@ export class Runner {
     await this.#singleVersions.finish();
     if (!this.#signal.aborted) await this.#control.outlastCrashes(this.history).catch(this.#fail);
     if (!this.#signal.aborted) await this.#control.outlastOutages(this.history).catch(this.#fail);
-    // A call without a key is made on each node of a cluster.
+    // Multiply by the node count, since a cluster makes a keyless call once per node in each round.
     const rounds = outline.nodes * Math.max(...this.#stages.map(({ traffic }) => traffic?.round ?? 0));
     const hasSighting = () => this.#clusters.some((timeline) => examine(this.history, timeline).sightings.length > 0);
     if (!this.#signal.aborted && rounds > 0 && hasSighting()) await this.#control.outlastChanges(rounds).catch(this.#fail);
@@ -169,7 +169,10 @@ export class Runner {
     return stage;
   }
 
-  /** Only a cluster that has booted in the usual way tells a twin from a standby, and a split Mnesia from a local one. */
+  /**
+   * Boots a cluster sequentially for the baseline, which is needed to tell a duplicate process from a standby, and a split Mnesia from a
+   * local one.
+   */
   async #runReference(): Promise<void> {
     const stage = await this.#open(1, 'reference');
     this.history.reference = stage.timeline;
@@ -212,7 +215,7 @@ export class Runner {
           name === 'deploy' ? this.#singleVersions.mixed() : undefined,
         );
         this.#clusters.push(stage.timeline);
-        // In a drill that has the scenario `boot`, a failure to boot belongs to that.
+        // If the drill includes the `boot` scenario, attribute boot failures to it.
         const bootsFirst = !scenario.form && this.drill.outline.scenarios.includes('boot');
         if (bootsFirst) await this.#runScenario(stage, 'boot', true);
         if (!bootsFirst || !stage.isDamaged) await this.#runScenario(stage, name, !bootsFirst, isLast);
@@ -235,7 +238,7 @@ export class Runner {
       if (isNew) await this.#form(stage, form);
       const isHealthy = !isNew || !stage.isDamaged;
       if (!isHealthy && form === bootOneByOne) this.#failedBoots.set(repetition, (this.#failedBoots.get(repetition) ?? 0) + 1);
-      // Some obstacles show only on a running cluster.
+      // Check again, since some reasons to skip a scenario are visible only on a running cluster.
       const reason = isHealthy ? obstacle?.(stage.traits, stage) : run && 'No healthy cluster formed.';
       if (isHealthy && reason) this.#skip(name, reason);
       if (!reason) await run?.(stage);
@@ -244,7 +247,8 @@ export class Runner {
       end(reason);
       this.hasResults = true;
     } catch (error) {
-      // An unusual boot may be what broke an expression. A cluster that boots in the usual way will tell.
+      // If an unusual boot order may have broken the expression, end only this scenario. A sequentially booted cluster will reveal a real
+      // error.
       const bootsUsually = (each: ScenarioName) => (scenarios[each].form ?? bootOneByOne) === bootOneByOne;
       const mayBeBoot = stage.cluster.up.length > 0 && !bootsUsually(name) && this.drill.outline.scenarios.some(bootsUsually);
       const mayBeFence = stage.cluster.events.some(({ type }) => type === 'fence');

@@ -1,11 +1,11 @@
-/** Masks the history of a drill. Results, reports and pictures are computed from that alone, so none of them shows a secret. */
+/** Masks secrets in a drill's history. Results, reports and pictures derive only from the history, so they are masked too. */
 import { maskWith } from '../../core/text/mask';
 import type { DrillHistory } from '../history/drill';
 
-/** These fields identify something, and hold none of the application's data. */
+/** Identifier fields, which contain no application data and are not masked. */
 const verbatim = new Set(['id', 'path', 'pid', 'on', 'digest', 'commit']);
 
-/** Masked before, or what the oracles read in a name such as `{:token_cache, node()}`. */
+/** Matches values to leave alone: existing masks, and the node names and pids that oracles parse in names like `{:token_cache, node()}`. */
 const noSecret = /^(?:\*\*\*\d*…?|:"?[\w-]+@(?:127\.0\.0\.1|localhost)"?|#(?:PID|Reference|Port)<.*>)$/;
 
 /** Numbers the secrets of one drill, as `***1` and `***2`, so that texts are equal after masking only if they were before. */
@@ -20,7 +20,7 @@ export class Secrets {
     });
 
   hideIn(history: DrillHistory): DrillHistory {
-    // Looks share their unchanged parts, and repeat their texts.
+    // Memoized, because looks share unchanged objects and repeat many strings.
     const copies = new Map<unknown, unknown>();
     const copyOf = (value: unknown): unknown => {
       if (typeof value !== 'string' && (typeof value !== 'object' || value === null)) return value;
@@ -32,7 +32,7 @@ export class Secrets {
         ? value.map(copyOf)
         : Object.fromEntries(Object.entries(value).map(([key, part]) => [key, verbatim.has(key) ? part : copyOf(part)]));
     const masked = copyOf(history) as DrillHistory;
-    // The editor finds a drill by its name.
+    // Keep the name unmasked, since the editor looks drills up by name.
     return { ...masked, drill: { ...masked.drill, name: history.drill.name } };
   }
 }

@@ -1,9 +1,9 @@
-/** Checks of parsed JSON that return it with its type. The compiler compares each check with the interface that it is declared as. */
+/** Typed validators for parsed JSON. Declaring one as `Check<T>` makes the compiler verify it against `T`. */
 
 /** Returns a copy without unknown fields, or throws a `Mismatch`. */
 export type Check<T> = (value: unknown) => T;
 
-/** Its message is what was expected at `path`. */
+/** A validation error. The message describes the value expected at `path`. */
 export class Mismatch extends Error {
   path = '';
 }

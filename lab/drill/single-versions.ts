@@ -1,4 +1,7 @@
-/** The controls of a deploy: the same restarts with the old version alone, and with the new one. They run only if something needs explaining. */
+/**
+ * Control runs for a deploy: the same restarts with only the old version, and with only the new. They run only if a mixed cluster has a
+ * problem.
+ */
 import type { DrillHistory } from '../history/drill';
 import type { Version } from '../history/versions';
 import { suspectsOf } from '../oracles/drill/mixture';
@@ -6,22 +9,22 @@ import type { Roll } from './stage';
 
 export class SingleVersions {
   #running: Promise<unknown> | undefined;
-  /** The most nodes that a mixed cluster has replaced. */
+  /** The highest number of node replacements in any mixed-version cluster. */
   #replaced = 0;
-  /** How many it had replaced when something last went wrong for the first time. The controls get at least as far. */
+  /** The replacement count when the latest new problem appeared. The controls make at least this many replacements. */
   #needed = 0;
   #suspects = 0;
   #haveMixturesEnded = false;
 
   constructor(
     private readonly history: DrillHistory,
-    /** Whether they may run beside another cluster. */
+    /** Whether there is capacity to run the controls concurrently with other clusters. */
     private readonly hasRoom: boolean,
-    /** It does not reject. */
+    /** Runs one control. Must not reject. */
     private readonly run: (roll: Roll) => Promise<void>,
   ) {}
 
-  /** The roll of a mixed cluster. */
+  /** Returns the rollout for a mixed-version cluster, which tracks its progress and may start the controls. */
   mixed(): Roll {
     let replaced = 0;
     const goesOn = () => {
@@ -33,7 +36,7 @@ export class SingleVersions {
     return { from: 'old', to: 'new', goesOn };
   }
 
-  /** Call it when the mixed clusters have ended. */
+  /** Runs any needed controls to completion. Call after the mixed-version clusters have ended. */
   async finish(): Promise<void> {
     this.#haveMixturesEnded = true;
     this.#review();
@@ -43,7 +46,7 @@ export class SingleVersions {
 
   #review(): void {
     const suspects = this.history.clusters.flatMap((timeline) => suspectsOf(this.history, timeline));
-    // A loss may depend on where a process happens to run, so its controls get every chance to show it.
+    // A lasting problem may depend on where a process happens to run, so the controls get the full number of replacements to reproduce it.
     if (suspects.length > this.#suspects || suspects.some(({ lasting }) => lasting)) this.#needed = this.#replaced;
     this.#suspects = suspects.length;
   }

@@ -3,7 +3,7 @@ import type { Invariant, ScenarioName } from '../history/drill';
 import type { Place } from '../history/place';
 import type { CallOutline, Exploration } from '../history/traffic';
 
-/** Elixir source. `quoted` is its syntax tree as the agent encoded it, where it comes from a file. */
+/** Elixir source. `quoted` is the agent's encoding of its AST, present if it comes from a drill file. */
 export interface Expression {
   readonly text: string;
   readonly quoted?: string;
@@ -18,13 +18,13 @@ export interface Call extends Pick<CallOutline, 'role' | 'only'> {
 export interface Script {
   readonly expression: Required<Expression>;
   readonly timeoutMs?: number;
-  /** Its nodes then need a clock that can be stepped, which makes their boot slower. */
+  /** Whether the script shifts a clock. That needs instrumented nodes, which boot more slowly. */
   readonly shiftsClock: boolean;
   /** The nodes that its steps name literally. */
   readonly mentions: readonly { readonly node: string; readonly line: number }[];
 }
 
-/** What is absent has a default. */
+/** A drill's settings. Omitted fields take their defaults. */
 export interface DrillSpec {
   readonly name?: string;
   readonly place?: Place;
@@ -38,7 +38,7 @@ export interface DrillSpec {
   readonly settleMs?: number;
   /** `NAME` or `NAME@HOST`. */
   readonly consoleName?: string;
-  /** The `alias`, `import`, `require` and `def` of its file. */
+  /** The `alias`, `import`, `require` and `def` forms of the drill file. */
   readonly prelude?: Expression;
   readonly setup?: Expression;
   readonly observe?: Expression;
@@ -46,13 +46,13 @@ export interface DrillSpec {
   readonly calls?: readonly Call[];
   /** For how many values of `key` the calls are made. */
   readonly keys?: number;
-  /** Where the calls come from, if not from the user. */
+  /** Set if `--explore` generated the calls. */
   readonly explored?: Exploration;
-  /** What the functions of `--explore-with` reached in the rehearsal, which the fence lets through. */
+  /** Outside targets that the fence allows, because `--explore-with` functions accessed them in their trial calls. */
   readonly passes?: readonly string[];
   /** The git ref of the version that is deployed from. */
   readonly from?: string;
-  /** Why a loss of availability is meant, for `netsplit verify`. */
+  /** The user's reason why unavailability is acceptable. Used by `netsplit verify`. */
   readonly acceptUnavailable?: string;
   /** A `unique-name` has the name as its expression. */
   readonly invariants?: readonly (Pick<Invariant, 'kind' | 'name'> & { readonly expression: Expression })[];

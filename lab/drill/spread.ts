@@ -1,4 +1,4 @@
-/** Compares what the nodes answer to a drill's reads: whether they agree, and which of them a change reaches. */
+/** Compares the results of a drill's reads across nodes: whether they agree, and to which nodes a change propagates. */
 import type { Label } from '../history/drill';
 import type { Caller } from './caller';
 import type { Cluster } from './cluster';
@@ -11,7 +11,7 @@ type Answers = ReadonlyMap<number, ReadonlyMap<Label, string>>;
 const pausesMs = [20, 80, 300, 600];
 
 export class Spread {
-  /** By change and read: it did not reach a node of its own version either, so it is not waited for again. */
+  /** Change/read pairs that did not propagate even to a node of the same version. They are node-local, and not awaited again. */
   readonly #local = new Set<string>();
 
   constructor(
@@ -27,7 +27,7 @@ export class Spread {
     }
   }
 
-  /** Makes each change on one node, and reads on all after it. */
+  /** Makes each change on `member`, then reads on all nodes and records where the change became visible. */
   async follow(member: Member, key: number, i: number): Promise<void> {
     const from = member.node.label;
     let now = await this.#answers([key]);
@@ -50,7 +50,7 @@ export class Spread {
         if (spread.unseen.some((label) => this.cluster.member(label).version === member.version))
           this.#local.add(`${change} ${spread.call}`);
       }
-      // Each node needs its own entry in a local cache, or a later removal could not show there.
+      // Repeat a node-local change on every node, since a later removal is only observable where the cache has the entry.
       if (![...now.keys()].some((call) => this.#local.has(`${change} ${call}`))) continue;
       for (const other of this.cluster.members) if (other !== member) await this.caller.make(other, [{ call: change, key }], i);
       now = await this.#answers([key]);

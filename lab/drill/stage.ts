@@ -1,4 +1,4 @@
-/** What a scenario acts on: a cluster with its workload, the choice of a node to hit, and the waits. */
+/** The API that scenarios use: a cluster with its workload, the choice of a fault's target node, and waits. */
 import { excerpt, LabError } from '../error';
 import type { NodeGroup } from '../group';
 import type { DrillHistory, Holder, Label, Observation, Timeline } from '../history/drill';
@@ -18,14 +18,14 @@ import { defaultSettleMs, type Traits } from './traits';
 import { Watch } from './watch';
 import { Workload } from './workload';
 
-/** An expression of the drill does not work on a healthy cluster. */
+/** Thrown when a drill expression fails even on a healthy cluster. */
 export class ExpressionError extends LabError {}
 
-/** The versions of a deploy. They are the same in its controls. */
+/** The versions that a deploy moves between. They are equal in its control runs. */
 export interface Roll {
   readonly from: Version;
   readonly to: Version;
-  /** Is asked before each node is replaced. */
+  /** Called before each node is replaced. Returning false ends the rollout. */
   goesOn(): boolean;
 }
 
@@ -35,9 +35,9 @@ export interface StageOptions extends ClusterOptions {
   readonly history: DrillHistory;
   readonly repetition: number;
   readonly keys: number | undefined;
-  /** The control run needs fewer looks and writes. */
+  /** Whether this is the control run, which polls and writes less often. */
   readonly isControl: boolean;
-  /** The fence is for written calls too. */
+  /** Whether the fence also applies to user-written calls, not only to explored ones. */
   readonly isOffline: boolean;
   /** Masks the secrets in a text. */
   hide(text: string): string;
@@ -47,9 +47,9 @@ export interface StageOptions extends ClusterOptions {
 
 /** A cluster has settled once nothing was wrong for this long, in at least this many looks. */
 const quiet = { ms: 1500, looks: 4 };
-/** A wait that ends unsettled has had a look for each such period, unless that would take three times as long. */
+/** A wait times out only after one look per this interval, or at three times its limit if looks are slower than that. */
 const slowLookMs = 750;
-/** For a process that runs again to get its state back, unless `settle` is given. */
+/** How long a restarted process gets to restore its state, unless `settle` is set. */
 const restoreMs = 6000;
 const setupTimeoutMs = 60_000;
 const firstAnswerMs = 8000;
@@ -62,10 +62,10 @@ export class Stage {
   readonly traits: Traits;
   /** The labels that the cluster starts with, then the spare ones. */
   readonly labels: readonly Label[];
-  /** Only in a drill with calls. */
+  /** Undefined if the drill has no calls. */
   readonly traffic: Traffic | undefined;
   readonly roll: Roll | undefined;
-  /** A deploy goes on after a problem has lasted, and does not wait for that again. */
+  /** Problems that already outlasted a wait, by `problemGroupKey`. A deploy continues despite them, and does not wait for them again. */
   readonly #outlasted = new Set<string>();
   readonly #workload: Workload;
   readonly #comparison: Comparison;
@@ -97,7 +97,7 @@ export class Stage {
     for (const loop of loops) loop?.catch((error) => this.cluster.signal.aborted || options.fail(error));
   }
 
-  /** A scenario has each target once, however often a client retries. */
+  /** Records a blocked access once per target and scenario, however often a client retries. */
   #onFence(node: Label, target: string, blocksCalls: boolean): void {
     const { events } = this.cluster;
     const since = events.slice(events.map(({ type }) => type).lastIndexOf('scenario') + 1);
@@ -105,22 +105,24 @@ export class Stage {
       this.cluster.record({ type: 'fence', node, target, blocksCalls });
   }
 
-  /** A further fault would only show the consequences of an earlier one. */
+  /** Whether the cluster is unfit for further faults, which would only show the consequences of an earlier one. */
   get isDamaged(): boolean {
     return this.#isAbandoned || isDamaged(this.history, this.timeline);
   }
 
-  /** Writes still failed after the cluster had settled. The scenario goes on, since the control may yet show that this is by design. */
+  /**
+   * Whether writes still failed after the cluster settled. This does not end the scenario, since the control may show that it is by design.
+   */
   get isUnavailable(): boolean {
     return outagesOf(this.history, this.timeline).some(({ isFailure, period }) => isFailure && period.kind === 'recovered');
   }
 
-  /** How long a cut lasts at most while the other side takes over. The slow recoveries of libraries do not depend on it. */
+  /** The longest wait for a takeover during a cut. Uses an explicit `settle`, but not the longer settle times of slow libraries. */
   get takeoverMs(): number {
     return this.history.settle === this.traits.settle ? defaultSettleMs : this.history.settle.ms;
   }
 
-  /** No further scenario runs on this cluster. */
+  /** Prevents further scenarios from running on this cluster. */
   abandon(): void {
     this.#isAbandoned = true;
   }
@@ -130,7 +132,7 @@ export class Stage {
     this.options.onStep(text);
   }
 
-  /** Call the result while a wait goes on. It names the wait in the progress once, and only if it lasts. */
+  /** Returns a callback to poll during a wait. It emits one progress message if the wait drags on. */
   #waitingFor(what: string, limitMs: number): () => void {
     let due = this.cluster.now() + Math.min(2000, limitMs / 2);
     return () => {
@@ -140,13 +142,13 @@ export class Stage {
     };
   }
 
-  /** The roles and names whose holder is on this node, without the names that come and go. */
+  /** Returns the roles and names held on this node, excluding short-lived names. */
   heldBy(label: Label): readonly Holder[] {
     const { names } = stateOf(this.timeline);
     return this.watch.heldBy(label).filter((holder) => isRole(holder) || names.get(nameKey(holder))?.isLasting);
   }
 
-  /** The nodes that are up, those with the most to lose first: roles and leaders, then names, then the user's processes. */
+  /** Returns the nodes that are up, most important first: ranked by roles and leaders, then names, then the user's processes. */
   byWeight(labels = this.cluster.up): readonly Label[] {
     const weightOf = (label: Label) => {
       const held = this.heldBy(label).map(({ registry }) => ({ role: 1e9, ra: 1e7, oban: 900 })[registry as string] ?? 1000);
@@ -172,14 +174,17 @@ export class Stage {
     }
   }
 
-  /** A fault is aimed at the holder, which the last look may have missed. */
+  /** Waits until every role has a holder. Faults target the holder, which the last look may have missed. */
   async untilRolesAreHeld(): Promise<void> {
     const roles = [...stateOf(this.timeline).names].filter(([, { registry }]) => registry === 'role');
     const areHeld = () => roles.every(([key]) => liveHolders(stateOf(this.timeline)).has(key));
     if (!areHeld()) await this.until(areHeld, this.takeoverMs);
   }
 
-  /** Waits until each of `held` has a holder on one of `labels`, and one of them accepts writes. Not every application takes over, so this fails nothing. */
+  /**
+   * Waits until each of `held` has a holder among `labels`, and one of those nodes accepts writes. A timeout is not a failure, since not
+   * every application fails over.
+   */
   async untilTakenOver(held: readonly Holder[], labels: readonly Label[], limitMs: number): Promise<void> {
     const since = this.cluster.now();
     const tell = this.#waitingFor('another node to take over', limitMs);
@@ -194,11 +199,11 @@ export class Stage {
     }, limitMs);
   }
 
-  /** Waits for the connected cluster to settle, and has it judged. */
+  /** Waits for the connected cluster to settle, and records a `judged` event for the oracles. */
   async settle(): Promise<void> {
     const isWriting = this.#isSetUp && this.history.drill.expressions.write !== undefined;
     if (isWriting) {
-      // Writes are at risk while the cluster recovers.
+      // Keep writing for a while, since writes made during recovery are at risk.
       await this.hold(1000);
       await this.#whileCallsFail();
       await this.#workload.pause();
@@ -206,7 +211,7 @@ export class Stage {
     const traffic = this.#isSetUp ? this.traffic : undefined;
     await traffic?.recover();
     await this.#judge();
-    // Changes come after the verdict, since they would hide a loss. The control rests, to show what changes by itself.
+    // Make changes only after the verdict, since they could hide a loss. The control makes none, to reveal state that changes by itself.
     if (traffic && !this.options.isControl && !this.isDamaged) {
       if (!this.roll) await traffic.compare();
       await traffic.change();
@@ -218,7 +223,7 @@ export class Stage {
     await this.#whileCallsFail();
   }
 
-  /** Ends the last scenario of a cluster. Before a fault, a removal would hide a loss. */
+  /** Makes the `remove` calls after a cluster's last scenario. Before a fault, they would hide a loss. */
   async finish(): Promise<void> {
     if (this.#isSetUp && !this.isDamaged && (await this.traffic?.remove())) await this.#judge();
   }
@@ -250,7 +255,7 @@ export class Stage {
     }
   }
 
-  /** Waits until what the application starts after its boot is there, and has the new cluster judged. */
+  /** Waits for processes that the application starts after booting, then settles the new cluster. */
   async settleAfterBoot(): Promise<void> {
     await this.cluster.sleep(Math.max(500, this.traits.warmUpMs));
     await this.cluster.checkNames();
@@ -282,7 +287,7 @@ export class Stage {
     if (expressions.setup || this.traffic || expressions.observe || invariants.some(({ kind }) => kind === 'eventually'))
       await this.settle();
     const [observed] = this.#observations();
-    // The calls keep changing what the setup created.
+    // Record no expected value if writes or `change` calls keep modifying the setup's state.
     if (!observed || expressions.write || this.history.drill.calls?.some(({ role }) => role === 'change') || this.isDamaged) return;
     this.cluster.record({ type: 'expected', observed });
     if ('digest' in observed) this.#comparison.expected = observed.digest;
@@ -348,7 +353,7 @@ export class Stage {
     let clean = { since, looks: 0 };
     let takenOverAt = Infinity;
     const tell = this.#waitingFor('the cluster to recover', this.history.settle.ms);
-    // What must be true of a cluster need not be of one node alone.
+    // The control ignores `eventually` invariants, which need not hold on a single node.
     const isAwaited = (problem: Problem) =>
       (!this.options.isControl || !problem.key.startsWith('eventually ')) && !this.#outlasted.has(sortOf(problem));
     for (let looks = 1; this.cluster.up.length > 0; looks++) {
@@ -357,7 +362,7 @@ export class Stage {
       const problems = problemsNow(this.history, this.timeline).filter(isAwaited);
       const isTakenOver = problems.length > 0 && problems.every(({ kind }) => kind === 'state-reset');
       takenOverAt = isTakenOver ? Math.min(takenOverAt, now) : Infinity;
-      // What lasts must cover the second half of the wait.
+      // Wait at least twice the takeover time, since a problem counts only if it spans the second half of the wait.
       const restoredBy =
         this.history.settle === this.traits.settle ? Math.max(2 * (takenOverAt - since), takenOverAt - since + restoreMs) : Infinity;
       if (this.watch.isConnected && problems.length === 0) {
@@ -374,7 +379,7 @@ export class Stage {
 
 const sortOf = ({ kind, module, subject }: Problem): string => `${kind} ${module ?? subject}`;
 
-/** A slow machine gets more time, as the application needs more time there too. */
+/** Whether a wait has timed out. The limit stretches if looks are slow, since the application is then slow too. */
 function isOver(elapsedMs: number, looks: number, limitMs: number): boolean {
   return elapsedMs >= limitMs && looks >= quiet.looks && (looks >= limitMs / slowLookMs || elapsedMs >= 3 * limitMs);
 }

@@ -1,4 +1,4 @@
-/** Tells how the start of the application on a node goes: whether it waits for something, and why it failed. */
+/** Monitors the application's start on a node: detects a stalled boot, and explains a failed one. */
 import { setTimeout as delay } from 'node:timers/promises';
 import { consoleLabel, type Label } from '../history/drill';
 import { isPortTaken, missingNodesError, missingVariable, startError, startTimeoutError } from '../nodes/explain';
@@ -14,7 +14,7 @@ const loadedModules = request<NoArgument, number>('Netsplit.Node', 'loaded_modul
 const stallMs = 2500;
 const stepMs = 250;
 
-/** Returns when the boot has ended, or waits for something. */
+/** Resolves when the boot has finished or stalled. */
 export async function whileLoadingModules(member: Member, signal: AbortSignal): Promise<void> {
   let [modules, unchanged] = [0, 0];
   while (member.state === 'booting' && unchanged < stallMs / stepMs) {

@@ -16,7 +16,7 @@ export async function tickMsOn(node: LabNode): Promise<number | undefined> {
 
 const launchFile = /^(?:vm\.args|env\.sh|Dockerfile|Procfile|fly\.toml|(?:docker-)?compose\b|prod\.exs|sys\.config)/;
 
-/** The longest literal value in the files that launch a release. The lab's nodes start without those files. */
+/** Returns the largest literal `net_ticktime` in the release's launch files, which the lab's own nodes do not load. */
 export function releaseTickMs(root: string): number | undefined {
   const files = ['.', 'rel', 'rel/overlays', 'config']
     .map((name) => path.join(root, name))

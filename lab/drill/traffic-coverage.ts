@@ -1,4 +1,4 @@
-/** What a drill's calls checked, and what `--explore` did not call. */
+/** Summarizes which of a drill's calls were checked, and which functions `--explore` skipped. */
 import { counted, shortened } from '../../core/text/words';
 import type { DrillHistory } from '../history/drill';
 import type { Exploration, Omission } from '../history/traffic';
@@ -14,13 +14,13 @@ export interface TrafficCoverage {
   readonly checked: readonly string[];
   readonly lines: readonly string[];
   readonly doubts: readonly string[];
-  /** Why what was explored gave the application nothing to lose. */
+  /** Explains why `--explore` created no state that could be lost. Undefined if it did, or was not used. */
   readonly caveat: string | undefined;
 }
 
 const mostReasons = 4;
 
-/** A line for each of the first reasons, and one that names the functions of all others. */
+/** Lists skipped functions: one line for each of the first few reasons, and one for all the rest. */
 function omitted(title: string, omissions: readonly Omission[] = []): readonly string[] {
   const all = [...new Set(omissions.map(({ reason }) => reason))];
   const reasons = all.length > mostReasons + 1 ? all.slice(0, mostReasons) : all;
@@ -50,7 +50,7 @@ export function trafficCoverage(history: DrillHistory): TrafficCoverage {
   const { calls = [] } = drill;
   const outcomes = clusters.flatMap(({ events }) => events.flatMap((event) => (event.type === 'calls' ? event.outcomes : [])));
   const worked = workingCalls(history);
-  // The new version's calls are first made in the middle of the deploy, and a removal after the last fault.
+  // Accept any success for new-version calls and removals, which are first made mid-deploy and after the last fault.
   const works = (index: number) =>
     worked.has(index) ||
     ((calls[index]?.only || calls[index]?.role === 'remove') && outcomes.some(({ call, error }) => call === index && !error));

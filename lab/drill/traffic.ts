@@ -1,4 +1,4 @@
-/** When and where a drill's calls are made: they fill the application, read it throughout, and use it again after each fault. */
+/** Schedules a drill's calls across nodes: they create state, read it continuously, and change it again after each fault. */
 import { type DrillHistory, type Label, removalStep, type Timeline } from '../history/drill';
 import { failingCalls } from '../oracles/drill/no-longer-works';
 import { isRole, liveHolders, stateOf } from '../oracles/drill/state';
@@ -11,22 +11,22 @@ import type { Watch } from './watch';
 export const defaultKeys = 6;
 
 const readIntervalMs = 700;
-/** For the application to take a process over by itself, before a call starts it again. */
+/** How long the application gets to fail a process over by itself before a call restarts it. */
 const takeoverMs = 2000;
-/** For a registry to tell the other nodes of a new name. */
+/** How long a registry gets to propagate a new name to the other nodes. */
 const registryMs = 3000;
 
 export class Traffic {
-  /** The `i` of the last changes. */
+  /** Counts the rounds of changes. Passed to the calls as `i`. */
   round = 0;
   readonly #caller: Caller;
   readonly #spread: Spread;
   readonly #keys: readonly number[];
-  /** The call after which each name first had a holder. */
+  /** Maps each on-demand name to the index of the call that first started its holder. */
   readonly #origins = new Map<string, number>();
   #lastKey: number;
   #isReading = false;
-  /** Waiting for them again would not help. */
+  /** Whether the registries failed to converge in the last wait. If so, later waits are skipped. */
   #registriesDiffer = false;
 
   constructor(
@@ -56,7 +56,7 @@ export class Traffic {
     }
   }
 
-  /** Until the next `recover`. */
+  /** Stops the background reads until the next `recover`. */
   pause(): void {
     this.#isReading = false;
   }
@@ -81,7 +81,7 @@ export class Traffic {
       }
     }
     await this.change();
-    // This shows what `recover` does to a process that has lost nothing.
+    // Replay the calls that `recover` would make, to record their effect on a process that has lost nothing.
     for (const call of this.#caller.withRole('change'))
       if ([...this.#origins.values()].includes(call)) await this.#onEachKey(call, 1, true);
     await this.watch.now();
@@ -98,26 +98,26 @@ export class Traffic {
     if (missing().length === 0) return;
     for (const call of new Set(missing().map(([, origin]) => origin))) await this.#onEachKey(call, 1, true);
     await this.#untilRegistered();
-    // Its call starts another process each time.
+    // Stop tracking names that did not return: their call starts a different process each time.
     for (const [name] of missing()) this.#origins.delete(name);
     await this.#readAll();
   }
 
-  /** Makes each change once more, for each key on another node than the last time. */
+  /** Repeats each change, moving each key to a different node than in the previous round. */
   async change(): Promise<void> {
     const round = ++this.round;
     for (const call of this.#caller.withRole('change')) await this.#onEachKey(call, round);
-    // What the changes do to a read must be known before the next fault.
+    // Record the effect of the changes on the reads before the next fault.
     if (this.#isReading) await this.#readAll();
     await this.watch.now();
   }
 
-  /** Records the reads to which the nodes give different answers, each the same twice. */
+  /** Records the reads whose results differ between nodes but are stable on each node over two attempts. */
   compare(): Promise<void> {
     return this.#spread.compare(this.#keys);
   }
 
-  /** Uses a new key from the first node and then one from the last, and records on which nodes the reads show it. */
+  /** Changes a fresh key on the first node and another on the last, and records to which nodes each change propagates. */
   async exchange(order: readonly Label[]): Promise<void> {
     const up = order.map((label) => this.cluster.member(label)).filter(({ state }) => state === 'up');
     for (const member of new Set([...up.slice(0, 1), ...up.slice(-1)])) {
@@ -137,7 +137,7 @@ export class Traffic {
     return removals.length > 0;
   }
 
-  /** The removal gets a new key with something to remove, so that the other keys keep their state. */
+  /** Populates a fresh key and removes it, so that the other keys keep their state. */
   async #removeOn(member: Member, removal: number): Promise<void> {
     const key = await this.#startKey(member);
     for (const call of this.#caller.withRole('change')) await this.#caller.make(member, [{ call, key }], 1, true);
@@ -168,7 +168,7 @@ export class Traffic {
     await this.#caller.make(member, [...this.#caller.forKeys(this.#caller.withRole('read'), this.#keys), ...failing], this.round);
   }
 
-  /** One node after the other: what two calls do at once is for `netsplit race`. */
+  /** Makes the call for each key, one node at a time. Concurrent calls are left to `netsplit race`. */
   async #onEachKey(call: number, i: number, unjudged = false): Promise<void> {
     const up = this.#up;
     for (const [index, member] of up.entries()) {

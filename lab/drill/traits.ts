@@ -1,4 +1,4 @@
-/** What the libraries and the sources of a project mean for a drill: how long to wait, and whether clusters can run side by side. */
+/** Derives drill settings from a project's libraries and sources: how long to wait, and whether clusters can run concurrently. */
 import type { DrillHistory } from '../history/drill';
 import { type Lab, labelOf, maxNodes } from '../lab';
 import type { Environment } from '../nodes/child';
@@ -11,7 +11,7 @@ export interface Traits {
   readonly warmUpMs: number;
   /** The pause between nodes that boot one after the other. */
   readonly bootGapMs: number;
-  /** What all clusters would share outside their nodes, such as `redix`. */
+  /** An external store that all clusters would share, such as `redix`. Undefined if there is none. */
   readonly shared: string | undefined;
   /** Whether the names of the members are in the code or the configuration. */
   readonly hasFixedNames: boolean;
@@ -41,7 +41,7 @@ export function traitsOf(lab: Lab, env: Environment, nodeNames: readonly string[
   };
 }
 
-/** How many of the default node names a configuration lists, from the first one on. */
+/** Counts the consecutive default node names (`a@127.0.0.1`, `b@127.0.0.1`, …) that appear in the configuration. */
 export function listedNodes(configuration: string): number {
   const listed = new Set(configuration.match(/(?<![\w.-])[a-z]@127\.0\.0\.1\b/g));
   let count = 0;

@@ -1,4 +1,4 @@
-/** Looks at the nodes of a cluster throughout its life, and records what has changed. */
+/** Continuously polls the nodes of a cluster, and records the changes. */
 
 import type { Holder, Label, Look } from '../history/drill';
 import { AgentError } from '../nodes/vm';
@@ -11,9 +11,9 @@ const lookTimeoutMs = 20_000;
 export class Watch {
   /** Whether looks evaluate `observe` and `eventually`. */
   isObserving = false;
-  /** Whether looks wait 3 s for an invariant instead of 1 s. One that asks silent peers answers only after its own timeout. */
+  /** Whether looks wait 3 s instead of 1 s for an invariant, which may first have to time out on silent peers. */
   isPatient = false;
-  /** The last look of each node that answered the last time. */
+  /** The most recent look, for each node that answered it. */
   latest: ReadonlyMap<Label, Look> = new Map();
   readonly #previous = new Map<Label, { readonly owner: object; readonly look: Look }>();
   #waiting: (() => void)[] = [];
@@ -35,7 +35,7 @@ export class Watch {
       const since = this.cluster.now();
       await this.#look(since);
       for (const resolve of waiting) resolve();
-      // On a busy machine, looking takes at most half the time.
+      // Lengthen the pause to the look's duration (up to 1 s), so that polling does not monopolize a busy machine.
       const pause = this.cluster.sleep(this.#isUrgent ? 0 : Math.min(Math.max(this.intervalMs, this.cluster.now() - since), 1000));
       await Promise.race([pause, new Promise<void>((resolve) => (this.#hurry = resolve))]);
     }
@@ -79,7 +79,7 @@ export class Watch {
       node
         .call(look, { observe: this.isObserving, patient: this.isPatient, known: this.comparison.known }, lookTimeoutMs)
         .catch((error) => {
-          // A node that has ended or is too slow has not answered.
+          // Treat a node that exited or timed out as not having answered.
           if (error instanceof AgentError && this.cluster.up.includes(node.label)) throw error;
           return undefined;
         }),
@@ -101,7 +101,7 @@ export class Watch {
   }
 }
 
-/** `next`, with the parts of `previous` that are equal, so that a long history of many processes stays small. */
+/** Returns `next` with its unchanged subtrees replaced by those of `previous`, so that long histories stay small. Mutates `next`. */
 function share<T>(previous: unknown, next: T): T {
   if (typeof previous !== 'object' || typeof next !== 'object' || !previous || !next) return next;
   const [before, after] = [previous as Record<string, unknown>, next as Record<string, unknown>];

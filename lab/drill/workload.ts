@@ -12,7 +12,7 @@ const replyTimeoutMs = 60_000;
 export class Workload {
   /** When each node's last acknowledged write began. */
   readonly acknowledged = new Map<Label, number>();
-  /** What the last write that was not acknowledged returned. */
+  /** The result of the latest unacknowledged write. */
   lastAnswer: string | undefined;
   #isPaused = true;
   readonly #pending = new Map<Member, Promise<void>>();
@@ -52,7 +52,7 @@ export class Workload {
     await this.cluster.race(Promise.all(this.#pending.values()));
   }
 
-  /** One write out of turn. */
+  /** Makes one extra write, outside the periodic loop. */
   writeOn(member: Member): Promise<void> {
     return this.cluster.race(this.#write(member));
   }

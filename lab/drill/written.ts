@@ -32,7 +32,7 @@ const parse = request<{ text: string; scenarios: readonly ScenarioName[]; limits
 export const findDrillFiles = (root: string, onMisnamed?: OnMisnamed) => findFiles('drill', root, onMisnamed);
 export const drillFilesIn = (directory: string, onMisnamed?: OnMisnamed) => filesIn('drill', directory, onMisnamed);
 
-/** The first node checks the expressions when it compiles them, before the application starts. */
+/** Plans a command-line drill as is. Its expressions are validated when the first node compiles them, before the application starts. */
 export function planExpressions(spec: DrillSpec): DrillPlanner {
   return async () => [spec];
 }

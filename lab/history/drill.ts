@@ -1,4 +1,4 @@
-/** What a drill did and saw: plain data, from which the oracles, the reports and the picture are computed. */
+/** The record of a drill's actions and observations: plain data, and the input of the oracles, the reports and the picture. */
 import type { Place } from './place';
 import type { ScriptCall, ScriptEnd } from './script';
 import type { CallOutcome, CallOutline, Exploration, ProcessState } from './traffic';
@@ -23,22 +23,22 @@ export type ScenarioName =
 /** `a`, `b`, …, or `console`. A restarted node keeps its label and its name. */
 export type Label = string;
 
-/** A process, the same on every node that sees it and never reused: `LABEL/…`. */
+/** A process id of the form `LABEL/…`. It is identical on all nodes and never reused. */
 export type Pid = string;
 
 export interface Process {
   readonly module: string;
   /** Where the module starts the process or names it. Only for the user's own modules. */
   readonly place?: Place;
-  /** Its module declares `restart: :temporary`, so nothing is meant to start it again. */
+  /** Whether the module declares `restart: :temporary`, so that no restart is expected. */
   readonly temporary?: boolean;
-  /** A holder whose module is a library's, but which the user's code started or named. */
+  /** Whether the user's code started or named this holder, although its module belongs to a library. */
   readonly own?: boolean;
-  /** A distributed supervisor is to start it again if its node ends. */
+  /** Whether a distributed supervisor should restart the process if its node goes down. */
   readonly failsOver?: boolean;
-  /** Only in a drill with calls, for a limited number of the user's holders. */
+  /** Sampled only in a drill with calls, and only for a limited number of the user's registered processes. */
   readonly state?: ProcessState;
-  /** Set while it is in a call. `id` differs from call to call; `on` is the callee, if that is known. */
+  /** Set while the process is blocked in a call. `id` is unique per call; `on` is the callee, if known. */
   readonly waits?: { readonly id: string; readonly on?: Pid; readonly place?: Place };
 }
 
@@ -51,7 +51,7 @@ export interface Holder {
   readonly pid: Pid;
 }
 
-/** What all nodes must agree on: a `:pg` group, Horde's members, a tracker, Mnesia's running nodes, a `:ra` cluster's members. */
+/** A membership that all nodes must agree on: a `:pg` group, Horde's members, a tracker, Mnesia's running nodes, or a `:ra` cluster. */
 export interface View {
   readonly kind: 'pg' | 'horde' | 'tracker' | 'mnesia' | 'ra';
   readonly name: string;
@@ -59,56 +59,59 @@ export interface View {
   readonly members: readonly string[];
 }
 
-/** Items of a value's lists and sets, or its plain fields, each after the keys that lead to it. `some` has the first few, shortened. */
+/** Parts of a value (list and set items, or scalar fields), each prefixed with its key path. `some` has the first few, shortened. */
 export interface Elements {
   readonly count: number;
   readonly some: readonly string[];
 }
 
-/** What `observe` returned without a workload. */
+/** The result of `observe` in a drill without `write`. */
 export interface ObservedValue {
-  /** It is shortened, and `digest` covers the whole value. */
+  /** The printed value, shortened. `digest` covers the whole value. */
   readonly text: string;
   readonly digest: string;
-  /** If the nodes differ at this look: what this node has and another lacks. */
+  /** The elements that this node has and another lacks. Set only if the nodes disagree at this look. */
   readonly unshared?: Elements;
-  /** If it is not the `expected` value: how it differs from that. */
+  /** `lost` and `added` are the difference from the `expected` value. Set only if there is one. */
   readonly lost?: Elements;
   readonly added?: Elements;
-  /** For each node whose name is in the value, the elements that have it. */
+  /** The elements that mention a node's name, keyed by that node. */
   readonly nodes?: Readonly<Record<Label, { readonly text: string; readonly digest: string }>>;
 }
 
 export type Observation =
   | ObservedValue
-  /** With a workload: the stored counters, with their repeats. */
+  /** In a drill with `write`: the stored counter values, including duplicates. */
   | { readonly values: readonly number[] }
   | { readonly error: string };
 
-/** What one node sees at one moment. */
+/** A snapshot of one node's view of the cluster. */
 export interface Look {
   /** The nodes that it is connected to. */
   readonly peers: readonly Label[];
-  /** A holder may be dead: it is alive if its own node lists it in `processes`. */
+  /** The registered names and roles. A holder may be dead: it is alive if its own node lists it in `processes`. */
   readonly names: readonly Holder[];
   readonly views: readonly View[];
-  /** The local processes of the user's modules, and those that hold or held a name, or wait in a library that is watched. */
+  /** Local processes that run the user's modules, hold or held a name, or are blocked in a watched library. */
   readonly processes: Readonly<Record<Pid, Process>>;
   /** The names of the `always` invariants that returned `false` or `nil`. */
   readonly broken: readonly string[];
-  /** What could not be read, such as an invariant that raised or a registry that did not answer. */
+  /** Descriptions of failed reads, such as an invariant that raised or a registry that did not answer. */
   readonly unread: readonly string[];
   /** The `:global` names of development and test tools, which are not among `names`. */
   readonly tooling?: readonly string[];
-  /** Only while the drill waits for the cluster to settle. The workload is paused then. */
+  /** The result of `observe`. Evaluated while the drill waits for the cluster to settle, with the workload paused. */
   readonly observed?: Observation;
-  /** Likewise: the `eventually` invariants that are not true, with what each returned or raised. */
+  /** The `eventually` invariants that are not true, each with its result or error. Evaluated at the same times as `observed`. */
   readonly unmet?: readonly { readonly name: string; readonly answer: string }[];
 }
 
-/** What OTP logged or a monitor saw on a node. */
+/** An event on a node, from OTP's log or a process monitor. */
 export type Report =
-  /** `place` is the innermost frame in the user's code, or else the place of the user's module that crashed. Only in a deploy, jobs count, and `message` is one that no clause matched. */
+  /**
+   * `place` is the innermost frame in the user's code, or else the location of the user's module that crashed. Only a deploy reports failed
+   * jobs (`inJob`) and the `message` that no clause matched.
+   */
   | {
       readonly kind: 'crash';
       readonly module: string;
@@ -119,7 +122,10 @@ export type Report =
     }
   /** A supervised process ended without a crash of its own: through a link, by a kill, or because it stopped. */
   | { readonly kind: 'child-exit'; readonly module: string; readonly reason: string; readonly place?: Place }
-  /** `module` and `place` are those of the child whose restarts exhausted the supervisor. If that is a supervisor, it is `child`, and they are of the process below it. */
+  /**
+   * A supervisor exceeded its restart limit. `module` and `place` identify the failing child. If that child is itself a supervisor, `child`
+   * names it and they identify the process below it.
+   */
   | {
       readonly kind: 'supervisor-gave-up';
       readonly supervisor: string;
@@ -137,11 +143,11 @@ export type NodeState =
   | 'up'
   | 'frozen'
   | 'stopping'
-  /** Gracefully, by the drill. */
+  /** Shut down gracefully by the drill. */
   | 'stopped'
-  /** By the drill, as a fault. */
+  /** Killed by the drill, as a fault. */
   | 'killed'
-  /** By itself, or because an application exited, which ends a release. */
+  /** The VM exited by itself, or an application exited, which would stop a release. */
   | 'exited'
   | 'boot-failed'
   | 'boot-hung'
@@ -151,7 +157,7 @@ export type NodeState =
 export type DrillEvent = { readonly at: number } & (
   | { readonly type: 'scenario'; readonly scenario: ScenarioName }
   | { readonly type: 'scenario-end'; readonly scenario: ScenarioName; readonly aborted?: string }
-  /** What the drill does next, for people: `a is cut off from b and c`. */
+  /** A human-readable description of the drill's next action: `a is cut off from b and c`. */
   | { readonly type: 'step'; readonly text: string }
   /** `reason` and `place` say why a node exited or did not boot. In `deploy`, a node that is `booting` has a `version`. */
   | {
@@ -162,11 +168,11 @@ export type DrillEvent = { readonly at: number } & (
       readonly place?: Place;
       readonly version?: Version;
     }
-  /** The node's connections to the database hold their bytes, are closed on the server's side, or work again. */
+  /** The node's database connections stop delivering data (`silent`), are closed on the server's side, or work again. */
   | { readonly type: 'database'; readonly node: Label; readonly state: 'silent' | 'closed' | 'open' }
   /** The migrations of the new version have ended, or failed with `error`. */
   | { readonly type: 'migrated'; readonly error?: string }
-  /** Links between `sides` hold their bytes, or are closed. `open` has no sides. */
+  /** The links between `sides` stop delivering data (`silent`) or are closed. With `open`, `sides` is empty. */
   | {
       readonly type: 'links';
       readonly state: 'silent' | 'closed' | 'open';
@@ -188,12 +194,15 @@ export type DrillEvent = { readonly at: number } & (
       readonly changed: Readonly<Record<Label, Look>>;
     }
   | { readonly type: 'report'; readonly node: Label; readonly report: Report }
-  /** The fence has stopped something, such as `run git`. With `blocksCalls`, that may have been a written call. */
+  /** The fence blocked an access, such as `run git`. `blocksCalls` means that it may have come from a user-written call. */
   | { readonly type: 'fence'; readonly node: Label; readonly target: string; readonly blocksCalls: boolean }
   /** `setup` has returned. `expected` is what `observe` returned once the nodes agreed; it comes later. */
   | { readonly type: 'setup'; readonly node: Label }
   | { readonly type: 'expected'; readonly observed: Observation }
-  /** A write began at `since`. Only `acknowledged` promises anything; `answer` is set for the others, and `place` if one raised in the user's code. */
+  /**
+   * A write that began at `since`. Only an `acknowledged` write must persist. The others have an `answer`, and a `place` if the user's code
+   * raised.
+   */
   | {
       readonly type: 'write';
       readonly since: number;
@@ -203,7 +212,7 @@ export type DrillEvent = { readonly at: number } & (
       readonly answer?: string;
       readonly place?: Place;
     }
-  /** Calls of the traffic began at `since`. Reads are recorded only when their outcomes change. */
+  /** A batch of the drill's calls that began at `since`. Reads are recorded only when their outcomes change. */
   | { readonly type: 'calls'; readonly since: number; readonly node: Label; readonly outcomes: readonly CallOutcome[] }
   /** In a settled cluster, the nodes gave different answers to this read. */
   | { readonly type: 'disagreement'; readonly call: number }
@@ -216,16 +225,16 @@ export type DrillEvent = { readonly at: number } & (
       readonly seen: readonly Label[];
       readonly unseen: readonly Label[];
     }
-  /** The drill waited from `since` for a connected cluster to settle. If it did not, what was wrong throughout the second half lasts. */
+  /**
+   * The end of a wait, begun at `since`, for the cluster to settle. If it did not, problems present throughout the second half count as
+   * lasting.
+   */
   | { readonly type: 'judged'; readonly since: number; readonly settled: boolean }
   | ScriptCall
   | ScriptEnd
 );
 
-/**
- * The life of one cluster. It forms, which counts as part of its first scenario, and goes through scenarios one after the other until it
- * is damaged.
- */
+/** The events of one cluster. Its boot counts as part of the first scenario, and further scenarios follow until it is damaged. */
 export interface Timeline {
   /** Counts from 1, for `--repeat`. */
   readonly repetition: number;
@@ -242,7 +251,7 @@ export interface Invariant {
   readonly place?: Place;
   /** The user's function that it calls. */
   readonly target?: Place;
-  /** It has no target, but reaches the user's code through a helper function, or by a name, as in `GenServer.call(Shop.Stock, :count)`. */
+  /** Whether it has no `target` but reaches the user's code through a helper or a name, as in `GenServer.call(Shop.Stock, :count)`. */
   readonly own?: boolean;
 }
 
@@ -250,26 +259,26 @@ export interface ExpressionOutline extends Pick<Invariant, 'target' | 'own'> {
   readonly text: string;
 }
 
-/** A drill without its code. */
+/** A drill's resolved settings, without its executable code. */
 export interface Outline {
   readonly id: string;
   readonly name: string;
-  /** In its drill file. */
+  /** The drill's location in its file. Absent for a command-line drill. */
   readonly place?: Place;
   readonly nodes: number;
   readonly split: readonly number[];
   readonly scenarios: readonly ScenarioName[];
   readonly repeat: number;
   readonly invariants: readonly Invariant[];
-  /** Which expressions it has, as source text, each with the user's function that it calls. */
+  /** The source text of each expression, with the user's function that it calls. */
   readonly expressions: Readonly<Partial<Record<'setup' | 'observe' | 'write', ExpressionOutline>>>;
-  /** Its traffic, which was written or explored. */
+  /** The drill's calls, written by the user or found by `--explore`. */
   readonly calls?: readonly CallOutline[];
   /** The git ref of the old version. */
   readonly from?: string;
-  /** Its `steps`, and how long they may take. */
+  /** The location and time limit of the `steps` block. */
   readonly script?: { readonly place: Place; readonly timeoutMs: number };
-  /** Why a loss of availability is meant, for `netsplit verify`. */
+  /** The user's reason why unavailability is acceptable. Used by `netsplit verify`. */
   readonly acceptUnavailable?: string;
 }
 
@@ -277,19 +286,22 @@ export interface DrillHistory {
   readonly drill: Outline;
   /** The longest wait for the cluster to settle, and the library or flag that it follows from. */
   readonly settle: { readonly ms: number; readonly because: string };
-  /** Where to point when no process is to blame: the application's `start/2`, and the user's first call that sets up each library. */
+  /**
+   * Fallback locations for failures with no process to blame: the application's `start/2`, and the user's first setup call for each
+   * library.
+   */
   readonly landmarks: { readonly application: Place } & Readonly<Partial<Record<View['kind'] | Holder['registry'], Place>>>;
   /** One node alone, without faults. */
   readonly control: Timeline;
-  /** A cluster whose nodes booted one after another, if no scenario has one. It is not judged: it shows what is by design. */
+  /** A sequentially booted cluster, added if the first scenario may not provide one. It only feeds the baseline, and is not judged. */
   readonly reference?: Timeline;
   readonly clusters: readonly Timeline[];
   readonly explored?: Exploration;
-  /** `alone` has the same deploy with one version only. What goes wrong there too is not the mixture's doing. */
+  /** `alone` holds the single-version control runs. Problems that also occur there are not version clashes. */
   readonly deploy?: Deploy & { readonly alone: Readonly<Partial<Record<Version, Timeline>>> };
   /** Scenarios that cannot apply to this application. They are `not-run`, and the drill can still pass. */
   readonly skipped?: readonly { readonly scenario: ScenarioName; readonly reason: string }[];
-  /** What qualifies the result, such as a library whose clock could not be stepped. */
+  /** Caveats on the result, such as a library whose clock could not be shifted. */
   readonly notes: readonly string[];
   /** Why the drill ended before all its scenarios had run. */
   readonly stopped?: { readonly why: 'interrupted' | 'time-budget' | 'error'; readonly message: string };

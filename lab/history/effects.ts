@@ -1,14 +1,15 @@
 /**
- * What a run did to the world outside is kept in tables of `Run.rows`, so that every oracle compares it. A table without rows may be absent.
+ * A run's external side effects are stored as pseudo-tables in `Run.rows`, so that every oracle compares them. Empty tables may be absent.
  *
  * | Table | A row for each | Columns |
  * | --- | --- | --- |
- * | `mail:sent` | mail that was delivered | `to`, `subject` |
- * | `provider:Shop.BankMock.charge/2`, `provider:POST api.example.com/charges` | thing that a call created; repeats of an idempotent call are one | `arguments` |
- * | `job:Shop.Reminder` | job of that worker, which `oban_jobs` then lacks | those of `oban_jobs` |
+ * | `mail:sent` | delivered mail | `to`, `subject` |
+ * | `provider:Shop.BankMock.charge/2`, `provider:POST api.example.com/charges` | resource that a call created | `arguments` |
+ * | `job:Shop.Reminder` | job of that worker, moved out of `oban_jobs` | those of `oban_jobs` |
  *
- * A mail or a call of a provider is also a step with that store: a `write` whose `target` is the table. If it fails, it leaves no row.
- * A call that only reads is no step. A job is inserted by an SQL step, and so can be rolled back.
+ * Sending a mail or calling a provider (an external service) is also a `write` step whose `target` is the table. A failed call leaves no
+ * row, repeats of an idempotent call share one, and a read-only call is not a step. Jobs are inserted by SQL steps, so they can be rolled
+ * back.
  */
 
 export type EffectKind = 'mail' | 'provider' | 'job';
@@ -17,13 +18,13 @@ const kinds: readonly EffectKind[] = ['mail', 'provider', 'job'];
 
 export const effectTable = (kind: EffectKind, name: string): string => `${kind}:${name}`;
 
-/** Undefined for a table of the database. */
+/** Returns undefined for a real database table. */
 export const effectKindOf = (table: string): EffectKind | undefined => kinds.find((kind) => table.startsWith(`${kind}:`));
 
-/** The provider's function or request, or the worker. */
+/** Returns the table name without its prefix: the provider's function or request, or the worker. */
 export const effectNameOf = (table: string): string => table.slice(table.indexOf(':') + 1);
 
-/** What `count` rows of a table of effects are, without the number: "mails", "calls of `Bank.charge/2`", "`Shop.Reminder` jobs". */
+/** Returns the noun for `count` rows of an effect table: "mails", "calls of `Bank.charge/2`", "`Shop.Reminder` jobs". */
 export function effectNoun(table: string, count: number): string {
   const [name, s] = [effectNameOf(table), count === 1 ? '' : 's'];
   const kind = effectKindOf(table);

@@ -1,9 +1,9 @@
-/** How the reports of races and drills name what has met the fence. */
+/** Describes accesses that the fence blocked, for race and drill reports. */
 import { enumerated } from '../../core/text/words';
 
 const mostNamed = 3;
 
-/** `the application tried to run git, and the fence stopped it`. */
+/** Returns e.g. `the application tried to run git, and the fence stopped it`. */
 export function metText(targets: readonly string[]): string {
   const all = [...new Set(targets)];
   const shown = all.length > mostNamed ? [...all.slice(0, mostNamed), `reach ${all.length - mostNamed} more`] : all;

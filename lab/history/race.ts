@@ -1,4 +1,4 @@
-/** What the runs of one scenario did: plain data, from which the oracles and the reports are computed. Types only. */
+/** The recorded runs of one race scenario: plain data, and the input of the oracles and the reports. Types only. */
 
 export type Side = 'a' | 'b';
 
@@ -20,7 +20,7 @@ export interface Frame {
   readonly path: string;
   readonly line: number;
   readonly function: string;
-  /** In one of the user's applications, rather than in a dependency or a race file. */
+  /** Whether the frame is in one of the user's applications, rather than in a dependency or a race file. */
   readonly own: boolean;
 }
 
@@ -59,20 +59,20 @@ export interface Step {
   readonly side: Side;
   /** Index of the node. */
   readonly node: number;
-  /** The module of a process that works for the call. */
+  /** The process's module, if the step ran in another process on behalf of the call. */
   readonly process: string | null;
   readonly store: Store;
   /** A `message` to a process, or a transaction, may read or write. */
   readonly effect: 'read' | 'write' | 'message' | 'lock';
-  /** `SELECT items`, `:ets.insert :cache`. */
+  /** A short description, e.g. `SELECT items` or `:ets.insert :cache`. */
   readonly label: string;
   /** The name of the table or cache. */
   readonly target: string | null;
   /** The tables that an SQL statement names or changes. */
   readonly tables?: readonly string[];
-  /** Set if an SQL statement changed rows: their tables, where the server names them. */
+  /** Set if an SQL statement changed rows. Lists the affected tables, as far as the server reports them. */
   readonly changed?: readonly string[];
-  /** Set if an SQL statement is in a transaction, or ends it. It tells apart those that one process has open in several Repos. */
+  /** The id of the transaction that an SQL statement is in or ends. One process may have several open, in different Repos. */
   readonly transaction?: number;
   /** Set if an SQL statement releases a session advisory lock. */
   readonly unlocks?: true;
@@ -82,7 +82,9 @@ export interface Step {
   readonly uses?: readonly Use[];
   /** If the step loads an argument: its index. */
   readonly argument?: number;
-  /** Of an SQL read: its text from `FROM` on, or all of it if it selects a function's result. It may have values, so no report shows it. */
+  /**
+   * An SQL read's text from `FROM` on, or all of it if it selects a function's result. Never shown in reports, since it may contain values.
+   */
   readonly source?: string;
 }
 
@@ -107,20 +109,20 @@ export interface LeftLock {
 /** One execution, from a fresh state. */
 export interface Run {
   readonly nodes: NodeCount;
-  /** The calls, where they ran one after the other: `ab`, `ba`, one alone, or none. Absent for an interleaving. */
+  /** The order of the calls in a serial run: `ab`, `ba`, one alone, or none. Absent for an interleaving. */
   readonly order?: '' | 'a' | 'b' | 'ab' | 'ba';
   readonly steps: readonly Step[];
   /** Call `a` was killed after this many steps, and `b` is its retry. */
   readonly diedAfter?: number;
-  /** In a serial order: the calls that are a worker's `perform/1`, and whether the job has another attempt. */
+  /** For a serial run, marks the calls that are a worker's `perform/1`, and whether the job has another attempt left. */
   readonly jobs?: Readonly<Partial<Record<Side, 'retried' | 'last'>>>;
   readonly leftLocks?: readonly LeftLock[];
-  /** Whether the steps began as the schedule asked. */
+  /** Whether the run followed the requested schedule prefix. */
   readonly followed: boolean;
   readonly answers: Readonly<Partial<Record<Side, Answer>>>;
-  /** What `observe` returned on each node. */
+  /** The result of `observe` on each node. */
   readonly observed: readonly Answer[];
-  /** The rows after the setup, and after the calls. */
+  /** The rows after the setup. `rows` has those after the calls. */
   readonly before: Rows;
   readonly rows: Rows;
 }

@@ -1,10 +1,10 @@
-/** What the `steps` of a drill did, as events of its timeline. */
+/** The timeline events of a drill's `steps` script. */
 import type { Place } from './place';
 
 /** The VM that runs the script. It is no member of the cluster. */
 export const scriptLabel = 'script';
 
-/** An `on` that began at `since`. Inside `wait_until`, only a new answer is recorded. */
+/** An `on` step that began at `since`. Inside `wait_until`, it is recorded only when its result changes. */
 export interface ScriptCall {
   readonly type: 'script-call';
   readonly since: number;

@@ -1,7 +1,7 @@
-/** What `drill --from-tests` records: the steps of a test, the node that served each, and the stores that it touched. Types only. */
+/** The records of `drill --from-tests`: a test's steps, the node that served each, and the stores that it accessed. Types only. */
 import type { Place } from './place';
 
-/** The tests run on `a`. */
+/** The node that serves a step. The test process itself runs on `a`. */
 export type Server = 'a' | 'b';
 
 /**
@@ -11,7 +11,7 @@ export type Server = 'a' | 'b';
 export type StoreKind = 'table' | 'term' | 'process' | 'registry' | 'library' | 'files' | 'broadcast' | 'cluster';
 
 export interface Store {
-  /** It identifies the store, and fits into a sentence: `the ETS table :codes`. */
+  /** A unique name that can be used in a sentence: `the ETS table :codes`. */
   readonly name: string;
   readonly kind: StoreKind;
   readonly declared?: Place | null;
@@ -24,13 +24,13 @@ export interface Touch {
   readonly store: string | null;
   /** A `miss` is a read that found nothing. */
   readonly does: 'read' | 'miss' | 'write';
-  /** A hash of the entry, if it addresses one. */
+  /** A hash of the accessed entry's key, if the access addresses a single entry. */
   readonly key?: number | null;
-  /** A hash of the outline of its result: atoms, small numbers and sizes. */
+  /** A hash of the result's shape: its atoms, small numbers and sizes. */
   readonly saw?: number | null;
   readonly node: Server;
   readonly place?: Place | null;
-  /** A telemetry handler made it. */
+  /** Whether the access came from a telemetry handler. */
   readonly measures?: boolean;
 }
 
@@ -42,13 +42,13 @@ export interface Step {
   /** `POST /codes`, or `Shop.Codes.issue/1`. */
   readonly text: string;
   readonly node: Server;
-  /** `401`, or the start of a value. */
+  /** The step's result: a status such as `401`, or the start of a value. */
   readonly answer?: string | null;
-  /** In the test. */
+  /** The step's location in the test. */
   readonly place?: Place | null;
-  /** Of a call: the file of its function. */
+  /** For a `call` step, the file that defines the function. */
   readonly file?: string | null;
-  /** Of an event: the index of the step that opened its socket. */
+  /** For an `event` step, the index of the step that opened its socket. */
   readonly socket?: number | null;
   readonly touches: readonly Touch[];
 }
@@ -66,7 +66,7 @@ export interface Placement {
   readonly restartAt?: number;
   /** The `reads` are repeated on both nodes after each of the `writes`. */
   readonly repeats?: { readonly reads: readonly number[]; readonly writes: readonly number[] };
-  /** Looks that prepare a store, and so run on both nodes. */
+  /** The `look` steps that set up a store, and therefore run on both nodes. */
   readonly everywhere: readonly number[];
   /** The stores that the lab shares between the nodes, or keeps over the restart. */
   readonly shared: readonly string[];
@@ -79,7 +79,7 @@ export interface Repeat {
   readonly read: number;
   readonly after: number;
   readonly answers: readonly [string, string, string];
-  /** Node `b` answers as it did before the write. */
+  /** Whether node `b` still returns its result from before the write. */
   readonly isStale: boolean;
 }
 

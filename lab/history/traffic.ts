@@ -1,4 +1,4 @@
-/** The calls that give a drill's application something to lose, and what is seen of its processes. Types only. */
+/** The calls with which a drill creates state that could be lost, and the process states that it samples. Types only. */
 import type { Place } from './place';
 import type { Version } from './versions';
 
@@ -11,7 +11,7 @@ export interface CallOutline {
   readonly only?: Version;
   /** The user's function that it calls. */
   readonly target?: Place;
-  /** It has no target, but reaches the user's code in another way. */
+  /** Whether the call has no `target` but reaches the user's code indirectly. */
   readonly own?: boolean;
 }
 
@@ -22,11 +22,14 @@ export interface CallOutcome {
   /** Set if it raised or exited, here or on another node, or gave `no answer`. */
   readonly error?: string;
   readonly place?: Place;
-  /** A read returned `true`, the name of its own node, or a role such as `:leader`. */
+  /** Whether a read returned `true`, the name of its own node, or a role such as `:leader`. */
   readonly isTrue?: boolean;
 }
 
-/** The parts of a server's state. `text` is shortened, and starts with the field, by which a secret is recognised; `digest` ignores pids, times and the order of lists. */
+/**
+ * The fields of a server's state. `text` is shortened, and starts with the field name so that secrets can be recognised. `digest` ignores
+ * pids, times and list order.
+ */
 export type ProcessState = readonly { readonly field: string; readonly text: string; readonly digest: string }[];
 
 /** A function, as `Shop.add/2`, and why it is not called. */
@@ -35,7 +38,7 @@ export interface Omission {
   readonly reason: string;
 }
 
-/** What `--explore` finds in the code, before it calls anything. */
+/** The functions that `--explore` selects or excludes by reading the code, before calling any. */
 export interface Survey {
   readonly functions: readonly string[];
   readonly leftOut: readonly Omission[];
@@ -43,8 +46,8 @@ export interface Survey {
 
 export interface Exploration extends Survey {
   readonly seed: number;
-  /** The functions that failed in the rehearsal. */
+  /** The functions that were dropped because their trial calls failed. */
   readonly dropped: readonly Omission[];
-  /** Whether a call started a process or changed state in the rehearsal. Earlier releases did not record it. */
+  /** Whether any trial call started a process or changed state. Absent in histories from older releases. */
   readonly wrote?: boolean;
 }

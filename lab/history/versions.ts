@@ -7,9 +7,9 @@ export type Version = 'old' | 'new';
 /** A clause of `handle_call`, `handle_cast` or `handle_info` in one version. */
 export interface Clause {
   readonly version: Version;
-  /** As `Shop.Stock.handle_cast`. */
+  /** The callback's name, e.g. `Shop.Stock.handle_cast`. */
   readonly handler: string;
-  /** What it matches, without the values: `{:sold, _, _}`. */
+  /** The shape of the matched message, e.g. `{:sold, _, _}`. */
   readonly message: string;
   /** A digest of its pattern and guards. */
   readonly pattern: number;
@@ -19,10 +19,10 @@ export interface Clause {
 }
 
 export interface Deploy {
-  /** Of the old version. */
+  /** The old version's commit hash. */
   readonly commit: string;
   /** The lines of the migrations that only the new version has, without blank ones and comments. */
   readonly migrations: readonly { readonly place: Place; readonly text: string }[];
-  /** Once the drill has ended, only those that the other version lacks. */
+  /** The handler clauses of both versions. When the drill ends, those that both share are removed. */
   readonly clauses?: readonly Clause[];
 }

@@ -1,11 +1,11 @@
-/** From the first run of a test: the ways to put a write and a read of one store apart. */
+/** Plans trials from a test's single-node run. Each separates a write from a read of the same store, by node or by a restart. */
 import type { Placement, Step, TestRun } from '../history/steps';
 import { awaits, type Crossing, isReader, overlap } from '../oracles/steps/crossings';
 import { changesRows, isGet, isServed, siteOf, type Usage } from '../oracles/steps/usage';
 
 export interface Attempt {
   readonly placement: Placement;
-  /** What it is expected to put apart. */
+  /** The write/read pairs that the placement is expected to separate. */
   readonly crossings: readonly Crossing[];
 }
 
@@ -14,11 +14,11 @@ type Layout = Pick<Placement, 'onB' | 'restartAt' | 'repeats'>;
 const end = 2 ** 30;
 const mostRepeated = 4;
 
-/** Without the ids, which differ from run to run. */
+/** Returns the step's text with ids elided, since they differ between runs. */
 export const routeOf = ({ kind, text }: Step): string =>
   kind === 'call' || kind === 'job' ? text : text.replace(/(?<=[/:#])(?!v\d\b)(?:[\w.-]*\d[\w.-]*|[\w.-]{22,})/g, '…');
 
-/** Of 2 steps, how many are no plain calls. */
+/** Counts how many of the crossing's two steps are requests, mounts, events or jobs rather than direct calls. */
 export const strengthOf = ({ write, read }: Crossing): number => Number(isServed(write.step)) + Number(isServed(read.step));
 
 export function attemptsFor(run: TestRun, usage: Usage, rolling: boolean): readonly Attempt[] {
@@ -31,7 +31,7 @@ export function attemptsFor(run: TestRun, usage: Usage, rolling: boolean): reado
   const attempts = new Map<string, { placement: Placement; crossings: Crossing[] }>();
   const seen = new Set<string>();
   const add = (way: string, layout: Layout, crossing: Crossing) => {
-    // A loop makes the same pair many times.
+    // Deduplicate, since a loop produces the same pair many times.
     const pair = [way, siteOf(crossing.write), routeOf(crossing.write.step), routeOf(crossing.read.step)].join();
     if (seen.has(pair)) return;
     seen.add(pair);
@@ -77,6 +77,6 @@ export function attemptsFor(run: TestRun, usage: Usage, rolling: boolean): reado
     if (rolling && afterwards && usage.stores.get(write.store)?.kind !== 'files')
       add('restart', { restartAt: afterwards.index }, { write, read: afterwards });
   }
-  // The test's own assertion is the clearer evidence.
+  // Put attempts that move steps to node b first, since the test's own assertion is the clearest evidence.
   return [...attempts.values()].sort((one, other) => Number(!one.placement.onB) - Number(!other.placement.onB));
 }

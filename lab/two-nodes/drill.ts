@@ -12,7 +12,7 @@ import { Prover } from './proof';
 import type { StoreFailure, TestDrillOptions, TestDrillReport } from './result';
 import { runSession } from './session';
 
-/** An abort during the trials ends the run with the results so far. Before them it rejects. */
+/** If aborted, resolves with partial results once the trials have started, and rejects before that. */
 export async function drillFromTests(options: TestDrillOptions): Promise<TestDrillReport> {
   const { changes, editsFor } = options;
   const root = findProjectRoot(options.cwd);
@@ -62,7 +62,7 @@ export async function drillFromTests(options: TestDrillOptions): Promise<TestDri
   }
 }
 
-/** These fields identify something, or are the user's own source. */
+/** Fields that are not masked, because they are identifiers or the user's own source. */
 const verbatim = new Set(['id', 'path', 'before', 'after']);
 
 function masked<Data>(data: Data): Data {

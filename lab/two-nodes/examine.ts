@@ -6,14 +6,17 @@ import { differentAnswers } from '../oracles/steps/same-answers';
 import type { Symptom } from '../oracles/steps/symptom';
 import type { Usage } from '../oracles/steps/usage';
 
-/** A trial that shows a symptom, and does not once the store of its crossing is shared too. */
+/** A crossing confirmed as a cause: the trial's symptom disappears once its store is shared between the nodes. */
 export interface Cause extends Crossing {
   readonly trial: Trial;
   readonly symptom: Symptom;
 }
 
 export type Outcome =
-  /** `crossed` names the stores that were crossed without a symptom. At the `unnoticed` crossings the read missed the write all the same. */
+  /**
+   * `crossed` lists stores written and read apart without a symptom. At `unnoticed` crossings the read missed the write, yet the test
+   * passed.
+   */
   | { readonly causes: readonly Cause[]; readonly crossed: readonly string[]; readonly unnoticed?: readonly Crossing[] }
   | { readonly inconclusive: string };
 
@@ -21,7 +24,7 @@ export const replicationMs = 1200;
 
 class Unproven extends Error {}
 
-/** `isKnown` says whether a crossing has its finding already, and `isDoubted` whether its store can no longer pass. */
+/** `isKnown` returns whether a crossing already has a finding, and `isDoubted` whether its store has failed or is inconclusive. */
 export async function examine(
   run: (placement: Placement) => Promise<Trial>,
   placement: Placement,
@@ -39,7 +42,7 @@ export async function examine(
 
   const alone = () => observe({ everywhere: placement.everywhere, shared: [], pauseMs: 0 });
 
-  // A limit that no test reaches is no less local.
+  // Find reads that miss a write without failing the test: a rate limit is still per node even if no test reaches it.
   const unnoticedIn = async (trial: Trial) => {
     let crossings = [...crossingsIn(trial, usage).values()].filter(
       (each) => !usage.isCache(each.write.store) && !awaits(each.read, usage) && !isDoubted(each),
@@ -62,7 +65,7 @@ export async function examine(
     const first = await observe(placement);
     if (!first.symptom) return { causes: [], crossed: crossedIn(first.trial), unnoticed: await unnoticedIn(first.trial) };
 
-    // Each shared store may take the test further, to another.
+    // Keep sharing stores until the symptom disappears. Sharing one may let the test proceed and fail on another.
     let [shared, cured] = [[] as readonly string[], first];
     while (cured.symptom) {
       const more = suspectsIn(cured.trial, usage).filter((store) => !shared.includes(store));
@@ -88,7 +91,7 @@ export async function examine(
       else if (crossing) causes.push({ ...crossing, trial: without.trial, symptom: without.symptom });
     }
     if (causes.length > 0 && (await observe(cured.trial.placement)).symptom) throw new Unproven('it passes and fails at random');
-    // A broadcast that the lab has passed on may be all that kept the other stores alike.
+    // If the lab relayed a broadcast, that alone may have kept the other stores in sync, so they do not count as passed.
     const isRelayed = shared.some((store) => usage.stores.get(store)?.kind === 'broadcast');
     return { causes, crossed: isRelayed ? [] : crossedIn(cured.trial) };
   } catch (error) {
@@ -102,7 +105,7 @@ const seenBy = ({ index, store }: Crossing['read'], { steps }: Trial): string | 
     .flatMap((touch) => (touch.store === store && touch.node === steps[index]?.node ? [touch.saw ?? touch.does] : []))
     .join();
 
-/** The written stores. What may only carry a write to another store comes first, so that it is cleared. */
+/** Returns the written stores. Those that may only forward a write (broadcasts, libraries, processes) come first, to be ruled out first. */
 function suspectsIn(trial: Trial, usage: Usage): readonly string[] {
   const kindOf = (store: string) => usage.stores.get(store)?.kind;
   const written = usage.accessesIn(trial).flatMap(({ does, store }) => (does === 'write' ? [store] : []));

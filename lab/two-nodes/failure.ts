@@ -1,4 +1,4 @@
-/** A confirmed cause as it is reported. */
+/** Turns a confirmed cause into a reported failure. */
 import { capital, enumerated, seconds } from '../../core/text/words';
 import type { Step } from '../history/steps';
 import type { Usage } from '../oracles/steps/usage';

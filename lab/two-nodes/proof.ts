@@ -22,7 +22,7 @@ const compile = request<{ directory: string; files: readonly { file: string; tex
 );
 
 export class Prover {
-  /** By path: what the proven edits have made of the files. */
+  /** The file contents after all proven edits, keyed by path. */
   readonly texts = new Map<string, string>();
   #turn = 0;
 
@@ -50,7 +50,7 @@ export class Prover {
     return { status: 'unproven', tried };
   }
 
-  /** Returns what was run, or throws why the edit is no fix. */
+  /** Returns a description of the passing test runs, or throws a `Rejection` with the reason why the edit is not a fix. */
   async #prove({ trial: failed }: Cause, edit: Edit): Promise<string> {
     const { lab, before } = this;
     const inMirror = (file: string) => path.resolve(lab.project.compiledIn, file);

@@ -1,4 +1,4 @@
-/** What `netsplit drill --from-tests` takes and returns. Types only. All texts are masked. */
+/** The options and results of `netsplit drill --from-tests`. Types only. Secrets in the results are masked. */
 import type { Severity } from '../../core/lint/rule';
 import type { Place } from '../history/place';
 import type { Server, Store, Test } from '../history/steps';
@@ -11,15 +11,15 @@ import type { Stop } from '../stop';
 export interface TestDrillOptions extends LabOptions {
   /** As for `mix test`, relative to `cwd`. */
   readonly testFiles: readonly string[];
-  /** `--scenario rolling` */
+  /** Whether to also restart the nodes between steps (`--scenario rolling`). */
   readonly rolling?: boolean | undefined;
   readonly changes?: Changes | undefined;
   readonly shard?: Shard | undefined;
-  /** For the trials, after the first run. */
+  /** The time limit for the two-node trials, excluding the initial single-node run. */
   readonly budgetMs?: number | undefined;
-  /** Before each test that goes on to two nodes. */
+  /** Called before each test that is tried on two nodes. */
   readonly onTest?: ((test: Test, finished: number, total: number) => void) | undefined;
-  /** The edits to try for a failure, the best first. `texts` has, by path, what the proven edits have made of their files. */
+  /** Returns the candidate edits for a failure, best first. `texts` has the file contents after earlier proven edits, keyed by path. */
   readonly editsFor?: ((failure: StoreFailure, root: string, texts: ReadonlyMap<string, string>) => Promise<readonly Edit[]>) | undefined;
 }
 
@@ -36,11 +36,11 @@ export interface StoreFailure {
   readonly rule: 'drill-state-on-one-node' | 'drill-state-lost-at-deploy';
   readonly severity: Severity;
   readonly message: string;
-  /** The write. */
+  /** The location of the write. */
   readonly place: Place;
   readonly read?: Place;
   readonly store: Store;
-  /** What the run shows the store to be: a `cache` of something else, a `limit` that repeated steps use up, or the only copy of some `state`. */
+  /** The store's inferred use: a `cache` of other data, a `limit` that repeated steps use up, or the only copy of some `state`. */
   readonly use: 'cache' | 'limit' | 'state';
   readonly oracle: 'test' | 'repeated-read';
   readonly test: Test;
@@ -52,12 +52,16 @@ export interface StoreFailure {
 }
 
 /**
- * `failed`: it has a failure. `passed`: tests crossed it, and it caused no failure. `local`: the run shows that it is local on purpose.
- * `inconclusive`: tests could cross it, but no trial was valid. `not-crossed`: a request writes it, and no test reads it in another step.
+ * The verdict on one store. A test crosses a store if its write and read run on different nodes, or on either side of a restart.
+ * - `failed`: the store caused a failure.
+ * - `passed`: tests crossed it without a failure.
+ * - `local`: it is intentionally node-local.
+ * - `inconclusive`: tests could cross it, but the trials proved nothing.
+ * - `not-crossed`: a request writes it, but no test reads it in another step.
  */
 export interface StoreResult extends Store {
   readonly status: 'failed' | 'passed' | 'local' | 'inconclusive' | 'not-crossed';
-  /** Of `local` and `inconclusive`: a clause. */
+  /** A phrase that explains a `local` or `inconclusive` status. */
   readonly reason?: string;
   readonly written?: Place;
 }
@@ -69,21 +73,21 @@ export interface TestWithReason extends Test {
 export interface TestDrillReport {
   /** The root of the Mix project, to which all places are relative. */
   readonly root: string;
-  /** The worst first. */
+  /** Sorted by severity, worst first. */
   readonly failures: readonly StoreFailure[];
   readonly stores: readonly StoreResult[];
   readonly tests: {
-    /** In the first run. With `changes` it may be 0. */
+    /** The number of tests in the single-node run. May be 0 with `changes`. */
     readonly ran: number;
     readonly onTwoNodes: number;
-    /** They fail in the first run, on one node. */
+    /** Tests that already fail on one node. */
     readonly failing: readonly TestWithReason[];
-    /** They fail on two nodes for a cause that no experiment confirmed, or cannot run there. */
+    /** Tests that cannot run on two nodes, or fail there without a confirmed cause. */
     readonly inconclusive: readonly TestWithReason[];
-    /** Left when the run stopped. */
+    /** The number of tests still waiting for their trials when the run stopped. */
     readonly notRun: number;
   };
-  /** Sentences. */
+  /** Caveats for the user, one sentence each. */
   readonly notes: readonly string[];
   readonly stopped?: Stop;
 }

@@ -1,4 +1,4 @@
-/** One `mix test`: the first run on its own VM, and then trials with a second node. */
+/** Drives one `mix test` process: runs the tests on its VM alone, then runs trials with a second node. */
 import path from 'node:path';
 import { excerpt, LabError } from '../error';
 import { metText } from '../history/fence';
@@ -33,9 +33,9 @@ const trialTimeoutMs = 300_000;
 export interface SessionPlan {
   /** Returns the arguments of `mix test`, or `undefined` to run none. */
   choose(vm: Vm): Promise<readonly string[] | undefined>;
-  /** Changes the code of a VM. */
+  /** Loads edited code into a VM. Called for both nodes. */
   edit?(vm: Vm): Promise<unknown>;
-  /** Runs after the survey, unless that has stopped. */
+  /** Runs after all planned trials, unless they were stopped early. */
   afterwards?(trial: (test: Test, placement: Placement) => Promise<Trial>): Promise<void>;
 }
 
@@ -84,7 +84,7 @@ export async function runSession(lab: Lab, options: TestDrillOptions, plan: Sess
 
   let surveying: Promise<void> | undefined;
   const testing = lab.mixTest({
-    // One test at a time, so that each touch has one step.
+    // Run one test at a time, so that each store access can be attributed to one step.
     args: () => files && ['--seed', '0', '--max-cases', '1', ...files],
     beforeGuard: async (vm) => {
       files = await plan.choose(vm);
@@ -96,7 +96,7 @@ export async function runSession(lab: Lab, options: TestDrillOptions, plan: Sess
         await node.call(serve, { home: lab.nameOf(0, 'a'), temporary });
         return node;
       });
-      // Its error counts only if a test goes on.
+      // A boot error matters only if a trial needs the second node, and is rethrown there.
       booting.catch(() => {});
     },
     beforeStart: async (vm) => {

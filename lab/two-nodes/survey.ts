@@ -1,4 +1,4 @@
-/** Takes the tests that share a store to two nodes, and says what became of each store. */
+/** Reruns on two nodes the tests whose steps share a store, and gives each store a verdict. */
 import type { Placement, Test, TestRun, Trial } from '../history/steps';
 import type { Crossing } from '../oracles/steps/crossings';
 import { isServed, siteOf, type Usage } from '../oracles/steps/usage';
@@ -9,19 +9,19 @@ import type { StoreResult, TestDrillOptions, TestWithReason } from './result';
 
 const severities = ['error', 'warning', 'info'];
 
-/** Tests that prove nothing about one pair of sites, after which the others like them are left out. */
+/** After this many inconclusive tests for one pair of write and read sites, further tests of that pair are skipped. */
 const patience = 3;
 
 export class Survey {
-  /** By `keyOf`. */
+  /** The confirmed causes, keyed by `keyOf`. */
   readonly causes = new Map<string, Cause>();
   readonly inconclusive = new Map<string, TestWithReason>();
   readonly tried = new Set<string>();
-  /** Tests that are still to run. */
+  /** The number of tests still to run. */
   left: number;
   readonly #plan: readonly { readonly run: TestRun; readonly attempts: readonly Attempt[] }[];
   readonly #crossed = new Set<string>();
-  /** By store. */
+  /** Why a store is inconclusive, keyed by store name. */
   readonly #doubts = new Map<string, string>();
   readonly #vain = new Map<string, number>();
 
@@ -44,7 +44,9 @@ export class Survey {
     this.left = this.#plan.length;
   }
 
-  /** Each write to a cache needs its own cure. Any other store has one. */
+  /**
+   * Returns the key that deduplicates findings. Each write site of a cache or broadcast needs its own fix; any other store needs just one.
+   */
   keyOf({ write }: Crossing): string {
     return this.usage.isCache(write.store) || this.usage.stores.get(write.store)?.kind === 'broadcast' ? siteOf(write) : write.store;
   }
@@ -115,7 +117,7 @@ export class Survey {
       const failed = [...this.causes.values()].map(({ write }) => write);
       const cause = failed.find((write) => write.store === store.name);
       if (cause) return [{ ...result, written: cause.place ?? first.place, status: 'failed' }];
-      // A store and the server or broadcast that writes it are one thing to their author.
+      // Omit a server or broadcast that accompanies a failed write in the same file: to its author, it is part of that store.
       const isBeside = ({ step, place }: Crossing['write']) =>
         step.touches.some((touch) => touch.store === store.name && touch.place?.path === place?.path);
       if ((store.kind === 'process' || store.kind === 'broadcast') && failed.some(isBeside)) return [];

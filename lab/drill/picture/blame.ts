@@ -1,19 +1,19 @@
-/** Which spans a failure is about. They are drawn in red. */
+/** Marks the spans that show a failure, which are drawn in red. */
 import type { Span } from '../../../core/picture/types';
 import type { Label } from '../../history/drill';
 import type { Sighting } from '../../oracles/drill/index';
 import { isAlarming } from './spans';
 
-/** The oracles and the picture may see a change one look apart. */
+/** Tolerance for comparing times, since the oracles and the picture may see a change one look apart. */
 export const lookMs = 500;
 
-/** Whether a span of a track that is about the problem shows it. `node` is its lane. */
+/** Whether `span` shows the problem at the time it was detected. The span's track must match the problem; `node` is the span's lane. */
 export function showsAt(span: Span, { problem, at }: Sighting, node?: Label): boolean {
   const isWrong = isAlarming(span) || (span.kind === 'sees' && node !== undefined && problem.nodes.includes(node));
   return isWrong && span.from <= at && at - lookMs <= span.to;
 }
 
-/** The same may have been wrong before, by design: blame begins where it went wrong and stayed so until an oracle objected. */
+/** Sets `isBlamed` on spans, starting with the unbroken bad stretch that an oracle reported. Earlier bad spans may be by design. */
 export function withBlame(spans: readonly Span[], sightings: readonly Sighting[], node?: Label): readonly Span[] {
   const shows = (span: Span) => sightings.some((sighting) => showsAt(span, sighting, node));
   const kinds = new Set(spans.filter(shows).map(({ kind }) => kind));

@@ -1,10 +1,10 @@
-/** When the calls of the traffic raised or exited on a node. */
+/** Builds the row that shows when the drill's calls raised or exited on a node. */
 import { shortened } from '../../../core/text/words';
 import type { DrillEvent } from '../../history/drill';
 import type { CallOutcome, CallOutline } from '../../history/traffic';
 import { type Change, hasEnded, longestDetail, record, type Value } from './spans';
 
-/** From the events of one node. A read is recorded only when its outcome changes, so its error lasts until then. */
+/** Takes one node's events. A read is recorded only when its outcome changes, so its error is shown until its next outcome. */
 export function callChanges(events: readonly DrillEvent[], calls: readonly CallOutline[] = []): readonly Change[] {
   const changes: Change[] = [];
   let failing: readonly CallOutcome[] = [];

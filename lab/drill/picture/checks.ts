@@ -1,4 +1,4 @@
-/** What the nodes must agree on or keep true, over the life of a cluster: views, the observed value, `always` invariants, and calls that hang. */
+/** Builds the tracks for cluster-wide checks: membership views, the observed value, `always` invariants and hanging calls. */
 
 import { counted, shortened } from '../../../core/text/words';
 import { consoleLabel, type DrillHistory, type Label, type Look, type Observation, type Timeline } from '../../history/drill';
@@ -46,7 +46,7 @@ export function checksOf(timeline: Timeline, history: DrillHistory, baseline: Ba
   return [...tracks.values(), ...exclusiveReadsOf(timeline, history)];
 }
 
-/** Title → node → what that node has. */
+/** Groups the items that `read` extracts from each look by title, then by node. */
 function collect<Item>(
   looks: ReadonlyMap<Label, Look>,
   read: (look: Look) => readonly (readonly [string, Item])[],
@@ -61,7 +61,7 @@ function mapped<Item>(items: ReadonlyMap<Label, Item>, toValue: (item: Item) => 
   return new Map([...items].map(([node, item]) => [node, toValue(item)]));
 }
 
-/** Except for groups and presences, a view that has never spanned nodes is each node's own. */
+/** Compares membership views across nodes. Except for `:pg` and trackers, a view that never spanned nodes is local and is skipped. */
 function views(looks: ReadonlyMap<Label, Look>, { sharedViews }: Baseline): readonly Reading[] {
   const found = collect(looks, (look) =>
     look.views
@@ -75,7 +75,7 @@ function views(looks: ReadonlyMap<Label, Look>, { sharedViews }: Baseline): read
       title: view.kind === 'mnesia' ? 'Mnesia' : `${view.name} ${view.kind === 'tracker' ? 'presences' : 'members'}`,
       isAbout: (problem) => problem.subject === subject,
     };
-    // A node lists no empty group, and no Mnesia that has stopped.
+    // Nodes omit empty groups and a stopped Mnesia, so treat a missing view of these kinds as empty.
     const nodes = view.kind === 'pg' || view.kind === 'mnesia' ? looks.keys() : seen.keys();
     const members = new Map([...nodes].map((node) => [node, seen.get(node)?.members ?? []]));
     if (new Set([...members.values()].map((each) => each.join('\n'))).size === 1) return [{ ...about, summary: agreed, byNode: new Map() }];
@@ -112,7 +112,7 @@ function observed(looks: ReadonlyMap<Label, Look>, expected: Observation | undef
   });
 }
 
-/** Long values that differ mostly begin alike. */
+/** Describes only the differing elements, since long values usually look identical once truncated. */
 function differenceOf(one: Observation): string | undefined {
   if (!('digest' in one)) return undefined;
   const [verb, elements] =

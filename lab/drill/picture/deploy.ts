@@ -1,9 +1,9 @@
-/** Which version each node of a deploy ran, and when the database was migrated. */
+/** Builds the rows that show each node's version during a deploy, and when the database was migrated. */
 import { shortened } from '../../../core/text/words';
 import type { DrillEvent } from '../../history/drill';
 import { type Change, hasEnded, longestDetail, type Value } from './spans';
 
-/** From the events of one node. `ref` names the old version. */
+/** Takes one node's events. `ref` is the git ref of the old version. */
 export function versionChanges(events: readonly DrillEvent[], ref = ''): readonly Change[] {
   const names = { old: shortened(ref, 24), new: 'working tree' };
   return events.flatMap((event): readonly Change[] => {

@@ -1,11 +1,11 @@
-/** The pictures of drills as one HTML file, which loads nothing and has no script. */
+/** Renders drill pictures as one self-contained HTML file without scripts. */
 import { lookStyle, pageDocument } from '../../../core/picture/look';
 import { bodyOf, type Host, headerOf, pictureStyle, signOf, verdictOf } from '../../../core/picture/page';
 import type { Picture, Place } from '../../../core/picture/types';
 import { escaped } from '../../../core/text/svg';
 import documentStyle from './document.css';
 
-/** Drills that failed come first. `addressOf` returns where a line can be read on the web. */
+/** Lists failed drills first. `addressOf` returns the URL of a source line. */
 export function htmlOf(pictures: readonly Picture[], addressOf?: (place: Place) => string | undefined): string {
   const host: Host = {
     place(place) {

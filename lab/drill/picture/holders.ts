@@ -1,4 +1,4 @@
-/** Who held each name or role over the life of a cluster. The names of one module share a track. */
+/** Builds the tracks that show which node held each name or role over time. Names held by the same module share a track. */
 
 import { counted, shortened } from '../../../core/text/words';
 import type { Label, Look, Pid, Process, Timeline } from '../../history/drill';
@@ -14,16 +14,16 @@ interface Group extends Pick<Track, 'summary' | 'byNode'> {
   readonly names: Name[];
 }
 
-/** A name, a role, or a module that runs once in a cluster without a name. */
+/** A registered name, a role, or an unregistered module that runs once per cluster. */
 interface Name {
   readonly key: string;
   readonly title: string;
-  /** What the oracles call it. */
+  /** The `subject` that oracles use for this name in their problems. */
   readonly subject: string;
   holders: readonly Pid[];
-  /** The processes that have lost it and run on. */
+  /** Processes that lost the name but keep running. */
   twins: readonly Pid[];
-  /** Without a holder, whether it has done its work. */
+  /** Whether having no holder is expected, e.g. because the process finished its work. */
   isRetired: boolean;
 }
 
@@ -34,7 +34,7 @@ function titleOf({ names, module }: Group): string {
 }
 
 export function holdersOf(timeline: Timeline, baseline: Baseline): readonly Track[] {
-  // Unlike the oracles, the picture keeps the last look of a node that is frozen or slow: it still holds what it held.
+  // Unlike the oracles, keep the last look of a frozen or slow node, since it still holds its names.
   const looks = new Map<Label, Look>();
   const groups = new Map<string, Group>();
   const names = new Map<string, Name>();
@@ -95,7 +95,10 @@ function isRunning({ nodes }: ClusterState, node: Label): boolean {
   return ['up', 'frozen', 'stopping'].includes(nodes.get(node) ?? '');
 }
 
-/** Locks, jobs and standbys give up their names by design. `unnamed` returns a process that lives and holds no name. */
+/**
+ * Computes `twins` and `isRetired`, allowing for locks, jobs and standbys, which release names by design. `unnamed` returns a pid's process
+ * if it is alive and holds no name.
+ */
 function fateOf(
   { key, title }: Name,
   state: ClusterState,

@@ -1,4 +1,4 @@
-/** From a drill's history and result to its picture: a scene for each failure, and for one run of each other scenario. */
+/** Builds a drill's picture from its history and result: a scene for each failure, and one for each scenario that did not fail. */
 import type { Failure, Picture, Place, Scenario, Scene, Stretch } from '../../../core/picture/types';
 import type { DrillHistory, ScenarioName, Timeline } from '../../history/drill';
 import { outagesOf } from '../../oracles/drill/availability';
@@ -25,7 +25,7 @@ interface Run extends Stretch {
   readonly origin: number;
 }
 
-/** How much is shown of the calm before a scenario's first step. */
+/** How much time is shown before a scenario's first step. */
 const leadMs = 1000;
 
 const ofWrites: readonly Problem['kind'][] = ['write-lost', 'write-duplicated', 'calls-fail', 'calls-keep-failing'];
@@ -42,7 +42,7 @@ export function pictureOf(history: DrillHistory, result: DrillResult, lineAt?: (
   const scenes: Scene[] = [];
   const indexes = new Map<string, number>();
 
-  /** A scenario that did not fail shows no write as lost: that happened in a later one. */
+  /** Adds the scene if it is new, and returns its index. Without `hasFailed` no write is marked lost, since a later scenario lost it. */
   function draw(run: Run, hasFailed: boolean, { from, to }: Stretch = run): number {
     const { timeline } = run;
     const key = `${runs.indexOf(run)} ${from} ${to}`;
@@ -53,7 +53,7 @@ export function pictureOf(history: DrillHistory, result: DrillResult, lineAt?: (
       examination: examine(history, timeline, baseline),
     };
     studied.set(timeline, { tracks, examination });
-    // What one version alone has too is no failure of a deploy.
+    // A deploy reports only version clashes, not problems that also occur with a single version.
     const clashes = run.scenario === 'deploy' ? mixtureOf(history, timeline).clashes : undefined;
     const sightings = clashes ?? examination.sightings.filter(({ scenario }) => scenario === run.scenario);
     const reported = clashes?.filter((clash) => result.failures.some(({ at }) => at === clash.at));
@@ -102,22 +102,22 @@ export function pictureOf(history: DrillHistory, result: DrillResult, lineAt?: (
   };
 }
 
-/** A failure tells of the first outage of a deploy. Those at the other nodes are drawn too. */
+/** Returns the writes to highlight. Includes every failing outage of a deploy, although the failure describes only the first. */
 function blamedWrites(history: DrillHistory, timeline: Timeline, { lost, duplicated }: Examination): Blamed {
   const failed = outagesOf(history, timeline).flatMap((outage) => (outage.isFailure ? outage.failed : []));
   return { lost, duplicated, failing: new Set(failed.map(({ value }) => value)) };
 }
 
-/** The steps end with the failure itself, so that it has a marker. A single detail becomes that step. */
+/** Appends the failure itself as the last step, so that it gets a marker. If there is only one detail, it becomes that step's text. */
 function withLastStep({ at, message, steps, details }: DrillFailure): Pick<Failure, 'steps' | 'details'> {
   if (steps.at(-1)?.at === at) return { steps, details };
   const [only] = details.length === 1 ? details : [];
-  // What follows a colon in a message is the consequence.
+  // Drop the part of the message after the colon, which states the consequence.
   const text = only ?? /^[^[{:]+(?=: )/.exec(message)?.[0] ?? message;
   return { steps: [...steps, { at, text }], details: only ? [] : details };
 }
 
-/** A run that was interrupted ends with the timeline. */
+/** Splits the timeline into scenario runs. An interrupted run extends to the last event. */
 function runsOf(timeline: Timeline): readonly Run[] {
   const { events } = timeline;
   const starts = events.filter((event) => event.type === 'scenario');

@@ -1,4 +1,4 @@
-/** The reads that are true on one node only, such as `leader?/0`, while they are true on several. */
+/** Builds tracks for reads that should be true on only one node, such as `leader?/0`, showing when they are true on several. */
 import type { DrillHistory, Label, Timeline } from '../../history/drill';
 import { exclusiveIn } from '../../oracles/drill/exclusive-reads';
 import { replay } from '../../oracles/drill/state';

@@ -1,4 +1,4 @@
-/** A stretch of a cluster's life as lanes: its faults, its crashes, the names that matter most, and its writes. */
+/** Lays out a time window of a cluster as one lane per node, with faults, crashes, the most relevant names, and writes. */
 
 import type { Cut, Lane, Mark, Row, Scene, Stretch } from '../../../core/picture/types';
 import { shortened } from '../../../core/text/words';
@@ -25,7 +25,7 @@ const states: Readonly<Record<NodeState, Value>> = {
   'stop-hung': { kind: 'broken', label: 'stop hangs' },
 };
 
-/** What is drawn of one cluster. */
+/** The data of one cluster from which scenes are built. */
 export interface Material {
   readonly drill: Outline;
   readonly events: readonly DrillEvent[];
@@ -33,7 +33,7 @@ export interface Material {
   readonly writes: readonly Write[];
   /** The problems that the scene is to show. */
   readonly sightings: readonly Sighting[];
-  /** Those of them that a failure names. */
+  /** The subset of `sightings` that appear as a failure's headline. */
   readonly headlines: readonly Sighting[];
 }
 
@@ -43,7 +43,7 @@ export function sceneOf(material: Material, window: Stretch): Scene {
     (a, b) => a.length - b.length || a.localeCompare(b),
   );
   const ranked = rank(material, window);
-  // What a headline names is drawn however many there are.
+  // Tracks that show a headline are exempt from the limit.
   const first = (some: readonly Ranked[], most: number) => some.filter(({ isHeadline }, index) => isHeadline || index < most);
   const summarised = first(ranked, 6);
   const drawn = first(
@@ -86,13 +86,13 @@ export function sceneOf(material: Material, window: Stretch): Scene {
 
 interface Ranked {
   readonly track: Track;
-  /** The problems that it draws. */
+  /** The sightings whose problem this track depicts. */
   readonly own: readonly Sighting[];
   readonly isBlamed: boolean;
   readonly isHeadline: boolean;
 }
 
-/** First what a failure is about, then what was wrong for a while, then what moved. A check that always held is left out. */
+/** Sorts tracks by relevance: related to a failure, then temporarily wrong, then merely changed. Omits checks that always held. */
 function rank({ tracks, sightings, headlines }: Material, window: Stretch): readonly Ranked[] {
   return tracks
     .flatMap((track) => {
@@ -151,7 +151,7 @@ function linkChange(event: DrillEvent): readonly Change<Omit<Cut, 'from' | 'to'>
   ];
 }
 
-/** Crashes in the same slot of the window share a mark. */
+/** Returns the point markers in the window. Crashes in the same time slot are merged into one. */
 function marksOf(events: readonly DrillEvent[], window: Stretch): readonly Mark[] {
   const marks = new Map<string, { readonly mark: Mark; readonly count: number }>();
   for (const event of events) {

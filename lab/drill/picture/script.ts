@@ -4,7 +4,7 @@ import type { DrillEvent } from '../../history/drill';
 import { outcomeText } from '../../oracles/drill/script';
 import { type Change, hasEnded, longestDetail } from './spans';
 
-/** Most calls are too short to draw, so each answer stays until the next one, or until the node ends. */
+/** Shows each call's result until the next one or the node's exit, since most calls are too short to draw. */
 export function answerChanges(events: readonly DrillEvent[]): readonly Change[] {
   return events.flatMap((event): readonly Change[] => {
     if (event.type === 'node' && hasEnded(event.state)) return [{ at: event.at, value: undefined }];

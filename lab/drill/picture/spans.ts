@@ -11,21 +11,21 @@ export interface Change<Held = Value> {
   readonly value: Held | undefined;
 }
 
-/** A name, the names of one module, or a check, over the life of a cluster. */
+/** The values over time of a registered name, of all names of one module, or of a check. */
 export interface Track {
   readonly title: string;
-  /** Whether it draws what is wrong in this problem. */
+  /** Whether this track depicts the problem. */
   isAbout(problem: Problem): boolean;
-  /** Whether the problem has to do with its processes. */
+  /** Whether the problem involves this track's processes. */
   isNear?(problem: Problem): boolean;
-  /** How many names or roles it stands for: none for a check. */
+  /** The number of names or roles in the track; 0 for a check. */
   readonly names: number;
-  /** For the whole cluster. */
+  /** The cluster-wide values, as opposed to `byNode`. */
   readonly summary: Change[];
   readonly byNode: Map<Label, Change[]>;
 }
 
-/** What is finer than one of so many slots of a window is joined. */
+/** The number of time slots in a window. Details within one slot may be merged. */
 export const slots = 48;
 
 export const longestDetail = 160;
@@ -40,7 +40,7 @@ export function record(changes: Change[], at: number, value: Value | undefined):
   if (last?.kind !== value?.kind || last?.label !== value?.label || last?.detail !== value?.detail) changes.push({ at, value });
 }
 
-/** A node without a value has none from now on. */
+/** Records each node's value. A node that is missing from `values` has its current value ended. */
 export function recordOnNodes(byNode: Track['byNode'], at: number, values: ReadonlyMap<Label, Value | undefined>): void {
   for (const node of values.keys()) if (!byNode.has(node)) byNode.set(node, []);
   for (const [node, changes] of byNode) record(changes, at, values.get(node));
@@ -65,7 +65,7 @@ export function isAlarming({ kind }: Value): boolean {
   return alarming.includes(kind);
 }
 
-/** Joins spans that lie in the same slot of the window, if there are too many. What is wrong is never covered by what is right. */
+/** Merges the spans within each time slot if there are too many. A healthy span never hides an alarming one. */
 export function thinned(spans: readonly Span[], window: Stretch): readonly Span[] {
   if (spans.length <= slots) return spans;
   const result: Span[] = [];

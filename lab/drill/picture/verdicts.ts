@@ -1,4 +1,4 @@
-/** A track for each problem that no other track shows, from what the oracles said: so the picture has whatever a headline names. */
+/** Builds fallback tracks from oracle results for problems that no other track shows, so that every headline is visible in the picture. */
 import type { SpanKind, Stretch } from '../../../core/picture/types';
 import { counted, shortened } from '../../../core/text/words';
 import type { DrillEvent, DrillHistory, Label, Timeline } from '../../history/drill';
@@ -12,9 +12,9 @@ import { type Change, record, recordOnNodes, spansIn, type Track, type Value } f
 interface Wording {
   readonly label: string | ((problem: Problem) => string);
   readonly kind?: SpanKind;
-  /** Of its row, in place of the subject. */
+  /** Returns the row's title. The default is the problem's subject. */
   title?(subject: string): string;
-  /** Its headline names no node, or the row of each node's writes shows it. */
+  /** Draws only the cluster-wide row, because the headline names no node or each node's writes row already shows the problem. */
   readonly isOfCluster?: true;
 }
 
@@ -57,7 +57,7 @@ export function verdictsOf(
   for (const sighting of sightings) {
     const { kind, module, subject } = sighting.problem;
     const key = `${kind} ${module ?? subject}`;
-    // The track of an exit has the crashes that led to it. In a deploy, the crash is the headline.
+    // Skip crashes that the track of the resulting exit already shows, except in a deploy, where the crash is the headline.
     const isCovered = kind === 'crash' && sighting.scenario !== 'deploy' && consequences.has(sighting) && exited.has(module);
     if (kind !== 'unknown' && !isCovered && !groups.get(key)?.push(sighting)) groups.set(key, [sighting]);
   }
@@ -81,7 +81,7 @@ export function verdictsOf(
   });
 }
 
-/** The state of the node shows these. */
+/** Whether the problem is a failed boot, exit or stop, which the node's state row already shows. */
 function isOfNode({ kind }: Problem): boolean {
   return ['application-exits', 'boot-fails', 'boot-hangs', 'stop-hangs'].includes(kind);
 }
@@ -96,7 +96,7 @@ function isShown(sighting: Sighting, tracks: readonly Track[], window: Stretch):
   return problem.nodes.every((node) => own.some(({ byNode }) => shows(byNode.get(node), node)));
 }
 
-/** What the oracles found wrong in the window, whenever a node saw something new. A look that a node missed changes nothing. */
+/** Re-runs the oracles at each look in the window that follows a change. Looks that a node did not answer are skipped. */
 function problemsOver(history: DrillHistory, timeline: Timeline, { from, to }: Stretch): readonly Change<readonly Problem[]>[] {
   const events: DrillEvent[] = [];
   let isStale = true;
@@ -110,7 +110,7 @@ function problemsOver(history: DrillHistory, timeline: Timeline, { from, to }: S
   });
 }
 
-/** For problems that are events. An exit begins with the first crash that led to it. */
+/** Returns the time ranges of one-off (not lasting) problems. An exit's range starts at the first crash that led to it. */
 function stretchesOf(sightings: readonly Sighting[], { events }: Timeline): readonly Change<readonly Problem[]>[] {
   const stretches = sightings.map(({ problem, at }) => {
     const isCause = (event: DrillEvent) =>
@@ -126,7 +126,10 @@ function stretchesOf(sightings: readonly Sighting[], { events }: Timeline): read
     .map((at) => ({ at, value: stretches.flatMap(({ problem, from, to }) => (from <= at && at < to ? [problem] : [])) }));
 }
 
-/** For a node, or else for the cluster. A problem's count is that of the cluster. */
+/**
+ * Returns the label for `node`, or for the cluster if it is omitted. `count` is cluster-wide, so a node shows it only if no other is
+ * affected.
+ */
 function describe(problems: readonly Problem[], hasSeveral: boolean, node?: Label): Value | undefined {
   const [first] = problems;
   if (!first) return undefined;

@@ -1,9 +1,9 @@
-/** The writes of a node as a few spans, however many there are. */
+/** Condenses any number of writes on a node into a few spans. */
 import type { Span, Stretch } from '../../../core/picture/types';
 import type { Label, Timeline } from '../../history/drill';
 import { slotOf, slots } from './spans';
 
-/** The worst first. */
+/** The possible outcomes of a write, worst first. */
 const fates = ['lost', 'duplicated', 'failing', 'indeterminate', 'acknowledged'] as const;
 
 export interface Write extends Stretch {
@@ -22,7 +22,7 @@ export function writesOf({ events }: Timeline, blamed: Blamed): readonly Write[]
   });
 }
 
-/** Neighbours with the same fate are joined. Where fates alternate too quickly to be drawn, each slot of the window shows its worst. */
+/** Merges adjacent writes with the same outcome. If outcomes alternate too quickly to draw, each time slot shows its worst. */
 export function writeSpans(writes: readonly Write[], window: Stretch): readonly Span[] {
   const shown = writes.filter(({ from }) => from >= window.from && from <= window.to).sort((a, b) => a.from - b.from);
   const exact = joined(

@@ -3,7 +3,7 @@ import type { Label } from '../../history/drill';
 import type { Stage } from '../stage';
 import type { Scenario } from './scenario';
 
-/** A node that waits for a quorum does not hold up the next one. */
+/** Boots the nodes sequentially. A node that waits for a quorum does not block the next one. */
 export async function bootOneByOne(stage: Stage, labels: readonly Label[]): Promise<void> {
   const { cluster } = stage;
   for (const [index, label] of labels.entries()) {

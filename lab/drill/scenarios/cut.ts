@@ -5,7 +5,7 @@ import { challengeLeader, notice, silence, untilHandedOver, untilSteady } from '
 import type { Stage } from '../stage';
 import { type Scenario, silenceMs } from './scenario';
 
-/** Cuts the holder off on the smallest side, and waits for the others to take over. Returns the largest side. */
+/** Puts the node with the most important roles or names on the smallest side, and waits for a takeover. Returns the largest side. */
 export async function partition(stage: Stage): Promise<readonly Label[]> {
   const { cluster } = stage;
   await stage.untilRolesAreHeld();

@@ -4,7 +4,7 @@ import type { Stage } from '../stage';
 import { bootOneByOne } from './boot';
 import type { Scenario } from './scenario';
 
-/** The node with the most to lose comes last, so that the other version calls its processes first. */
+/** Restarts each node with `version`. The most important node goes last, so that the other version calls its processes first. */
 async function roll(stage: Stage, version: Version, verb: string): Promise<void> {
   const { cluster, traffic } = stage;
   const order = [...stage.byWeight()].reverse();

@@ -1,4 +1,4 @@
-/** A paused VM or a suspended machine: the node wakes up and still believes what it did before. */
+/** Simulates a paused VM or a suspended machine: the node resumes with stale state. */
 import { untilSteady } from '../partition';
 import { type Scenario, silenceMs } from './scenario';
 
@@ -6,7 +6,7 @@ export const freeze: Scenario = {
   seconds: 12,
   async run(stage) {
     const { cluster, watch } = stage;
-    // No look is then waiting for the node.
+    // Let the current look finish, so that none is left waiting on the frozen node.
     await watch.now();
     await stage.untilRolesAreHeld();
     const [victim, ...others] = stage.byWeight();
@@ -21,7 +21,7 @@ export const freeze: Scenario = {
     await stage.hold(500);
     stage.step(`${victim} wakes up`);
     cluster.setFrozen(victim, false);
-    // What it believes first may last only until its timers have fired.
+    // Look immediately: the stale state may last only until the node's timers fire.
     await watch.now();
     // Two holders break an invariant only if they last for a second.
     await Promise.all([stage.hold(stage.history.drill.invariants.length > 0 ? 1500 : 500), untilSteady(stage)]);

@@ -1,4 +1,4 @@
-/** Two faults at once: the side that went on during a partition loses its holder. */
+/** Two faults at once: during a partition, the most important node of the largest side is killed. */
 import { untilSteady } from '../partition';
 import { heal, partition } from './cut';
 import { restart } from './kill';

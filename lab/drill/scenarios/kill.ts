@@ -1,9 +1,9 @@
-/** The node with the most to lose dies without warning. */
+/** Kills the node with the most important roles, names and processes, without warning. */
 import type { Label } from '../../history/drill';
 import type { Stage } from '../stage';
 import type { Scenario } from './scenario';
 
-/** The cluster is judged before this: the node's boot would start a lost singleton again, and hide the loss. */
+/** Restarts a node. Call `settle` first, since the boot would restart a lost singleton and hide the loss. */
 export async function restart(stage: Stage, label: Label): Promise<void> {
   if (stage.isDamaged) return;
   stage.step(`${label} restarts`);

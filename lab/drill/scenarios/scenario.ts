@@ -1,4 +1,4 @@
-/** What a scenario is, and what several of them share. */
+/** The scenario interface, and constants that scenarios share. */
 import type { Label } from '../../history/drill';
 import type { Stage } from '../stage';
 import type { Traits } from '../traits';
@@ -6,13 +6,16 @@ import type { Traits } from '../traits';
 export interface Scenario {
   /** How long it usually takes, for the estimate of the remaining time. */
   readonly seconds: number;
-  /** Starts a new cluster from loaded nodes. A scenario without this goes on with the previous cluster, if that is undamaged. */
+  /** Boots a new cluster from loaded nodes. If absent, the scenario reuses the previous cluster as long as that is undamaged. */
   form?(stage: Stage, labels: readonly Label[]): Promise<void>;
-  /** Injects the fault into a healthy cluster, and has it judged. */
+  /** Injects the fault into a healthy cluster, and waits for the oracles' verdict. */
   run?(stage: Stage): Promise<void>;
-  /** Why it cannot apply to this application. `stage` is absent before a cluster has formed. */
+  /** Returns a reason to skip the scenario for this application, if any. `stage` is undefined until a cluster has formed. */
   obstacle?(traits: Traits, stage: Stage | undefined): string | undefined;
 }
 
-/** Outlasts the 5 s default of a call that begins within its first two seconds. The end of `net_ticktime` is then played by closing the links. */
+/**
+ * How long links stay silent before they are closed to simulate `net_ticktime` expiring. Long enough for a call made in the first two
+ * seconds to hit its default 5 s timeout.
+ */
 export const silenceMs = 7000;

@@ -10,7 +10,7 @@ export const steps: Scenario = {
     const session = new Session(stage, script);
     if ((await session.run()) !== 'finished') return stage.abandon();
     await session.faults.finish();
-    // A script may rightly end without a leader or a quorum, so recovery is judged only if the drill asks about it.
+    // A script may legitimately end without a leader or quorum, so check recovery only if the drill has `observe`, calls or `eventually`.
     if (stage.isDamaged || !(expressions.observe || calls || invariants.some(({ kind }) => kind === 'eventually'))) return;
     await session.faults.recover();
     await stage.settle();

@@ -40,14 +40,17 @@ export class Faults {
     await this.#watchInvariants();
   }
 
-  /** Ends the faults, for the checks that need a connected cluster. A restart could hide a loss, so a majority runs on without the dead. */
+  /**
+   * Undoes the faults, for checks that need a connected cluster. Dead nodes normally stay down if a majority is up, since a restart could
+   * hide a loss.
+   */
   async recover(): Promise<void> {
     const { cluster, history } = this.stage;
     await this.#thaw([...this.#frozen.keys()]);
     for (const [label, offsetMs] of this.#clockOffsets) if (offsetMs !== 0) await this.#shiftClock(label, 0);
     await this.#network.heal();
     const down = this.#labels.filter((label) => !cluster.up.includes(label));
-    // Acknowledged writes may be on the disk of a dead node.
+    // With a write workload, always restart: acknowledged writes may be on a dead node's disk.
     if (down.length >= cluster.up.length || history.drill.expressions.write) await this.#restart(down);
   }
 
@@ -56,7 +59,7 @@ export class Faults {
     if (fault.step === 'cut' || fault.step === 'heal') {
       if (this.#network.isCut) await this.#watchInvariants();
       if (fault.step === 'heal') return this.#network.heal();
-      // The holder, who notices last, may have changed with the script's last call.
+      // Refresh the holders: they determine which side notices last, and the script's last call may have changed them.
       if (this.stage.history.drill.invariants.length > 0) await this.stage.watch.now();
       return this.#network.cut(fault.sides.map(labelsOf), fault.noticed === true ? this.#labels : labelsOf(fault.noticed || []));
     }
@@ -83,7 +86,7 @@ export class Faults {
     }
   }
 
-  /** The next fault could end a violation before any look has seen it. */
+  /** Samples the invariants now, since the next fault could end a violation before a periodic look sees it. */
   async #watchInvariants(): Promise<void> {
     if (this.stage.history.drill.invariants.some(({ kind }) => kind === 'always')) await this.stage.watch.now();
     await untilSteady(this.stage);
@@ -101,7 +104,7 @@ export class Faults {
     const { cluster } = this.stage;
     this.stage.step(`${label} ${isGraceful ? 'stops gracefully' : 'is killed'}`);
     const ended = isGraceful ? cluster.stop(label) : cluster.kill(label);
-    // `kill` first asks the VM for its programs, which a frozen one cannot answer.
+    // Signal a frozen VM directly: `kill` first asks the VM for its OS child processes, and would get no reply.
     if (this.#frozen.has(label)) cluster.member(label).node.vm.signal('SIGKILL');
     await ended;
     this.#forgetFreeze(label);
@@ -131,7 +134,7 @@ export class Faults {
 
   async #freeze(labels: readonly Label[]): Promise<void> {
     const { cluster, watch } = this.stage;
-    // No look is then waiting for the node.
+    // Let the current look finish, so that none is left waiting on a frozen node.
     await watch.now();
     for (const label of labels) {
       this.stage.step(`${label} is frozen`);

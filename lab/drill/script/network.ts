@@ -30,7 +30,7 @@ export class Network {
     return this.#sides.length > 1;
   }
 
-  /** One side is cut off from all other nodes, in addition to an earlier cut. Several sides replace that. */
+  /** Partitions the cluster. A single given side is split off on top of any existing cut; several sides replace that cut. */
   async cut(given: Sides, noticing: readonly Label[]): Promise<void> {
     const { stage, labels } = this;
     this.#sides = this.#complete(given);
@@ -38,7 +38,7 @@ export class Network {
     const cut = await silence(stage, this.#parts());
     if (noticing.length === 0) return;
     const { invariants, expressions } = stage.history.drill;
-    // The script waits in this step, so only invariants and writes can observe that the sides notice at different times.
+    // Stagger the detection only if invariants or writes can observe it, since the script itself is blocked in this step.
     if (this.#unaware.length === 0 && (invariants.some(isExclusive) || expressions.write)) await notice(stage, cut);
     else {
       const running = noticing.filter((label) => stage.cluster.up.includes(label));
@@ -59,7 +59,7 @@ export class Network {
     await this.untilJoined();
   }
 
-  /** Plays the end of `net_ticktime` for a frozen node. */
+  /** Disconnects a frozen node, simulating the expiry of `net_ticktime`. */
   drop(label: Label): void {
     if (this.#dropped.has(label)) return;
     this.#dropped.add(label);
@@ -75,7 +75,7 @@ export class Network {
     if (this.#dropped.delete(label)) this.#apply();
   }
 
-  /** Waits until the running nodes of each side see each other, and no node that has ended or that they know to be cut off. */
+  /** Waits until each running node is connected to its side, and has dropped dead peers and, if it noticed the cut, the other sides. */
   async untilNoticed(): Promise<void> {
     const { cluster, watch } = this.stage;
     const isCurrent = (label: Label) => {

@@ -1,12 +1,12 @@
-/** The nodes that a script can name. */
+/** Resolves the node references in a script. */
 import { enumerated } from '../../../core/text/words';
 import { LabError } from '../../error';
 import type { Label } from '../../history/drill';
 
-/** A step cannot be carried out, so the script ends without a verdict. */
+/** Thrown when a step cannot be carried out. The script then ends without a verdict. */
 export class StepError extends LabError {}
 
-/** Takes a label, an Erlang node name, or the part before its `@` if only one node has that. `where` starts the error. */
+/** Resolves a label, a full node name, or an unambiguous name without `@host` to a label. `where` prefixes the error message. */
 export function labelNamed(node: string, names: ReadonlyMap<Label, string>, where = ''): Label {
   if (names.has(node)) return node;
   const [only, other] = [...names].filter(([, name]) => name === node || name.startsWith(`${node}@`));

@@ -24,7 +24,7 @@ export interface CallResult extends Pick<ScriptCall, 'outcome' | 'answer' | 'ori
   readonly result: string | null;
 }
 
-/** The reply to an `on`. `down` and `failure` are reported if the script does not catch what follows from them. */
+/** The reply to an `on` step. `down` and `failure` are the messages to report if the script does not catch the resulting error. */
 export type CallReply = { readonly down: string } | { readonly result: string | null; readonly failure: string };
 
 /** Returns when the script has ended. `waitMs` is the default timeout of `wait_until`. */
@@ -32,8 +32,8 @@ export const run = request<{ waitMs: number }, Ending>('Netsplit.Drill.Script', 
 export const reply = request<{ to: string; reply: { value: unknown } }, null>('Netsplit.Drill.Script', 'reply');
 export const callClosure = request<{ closure: string }, CallResult>('Netsplit.Drill.Script.Remote', 'call');
 
-/** The process `from` waits for a `reply`. */
+/** Sent for each script command. The process `from` blocks until it gets a `reply`. */
 export const commanded = event<{ from: string; command: Command }>('script_command');
-/** The line of an assertion that held. Like `refused`, it comes from a node if it is inside an `on`. */
+/** Carries the line of a passed assertion. Inside an `on`, this and `refusedEvent` come from that node, not from the script's VM. */
 export const asserted = event<number>('script_asserted');
 export const refused = event<Ending>('script_refused');

@@ -25,7 +25,7 @@ import {
 const waitMs = 20_000;
 /** Keeps the history of a tight loop small. */
 const mostRecordedCalls = 5000;
-/** How long a call waits for the look after it. A slow invariant must not change the timing of the script. */
+/** The longest wait for the look that follows a call, so that a slow invariant does not change the script's timing. */
 const lookMs = 200;
 
 export class Session {
@@ -94,7 +94,7 @@ export class Session {
     this.#pending.add(command);
     try {
       const value = await this.#execute(command);
-      // The request `run` or `callClosure` reports it if the VM has ended.
+      // Ignore errors: if the VM has exited, the pending `runScript` or `callClosure` request reports that.
       sender.call(reply, { to: from, reply: { value } }).catch(() => {});
     } catch (error) {
       if (!(error instanceof StepError)) throw error;

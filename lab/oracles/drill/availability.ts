@@ -1,6 +1,6 @@
 /**
- * Writes on healthy nodes succeed during a deploy, and on all nodes once the cluster has recovered from a fault. An error that also occurs
- * without a fault does not count, and a brief handover is only noted.
+ * Checks that writes succeed on healthy nodes during a deploy, and on all nodes after recovery from a fault. Errors that also occur without
+ * a fault are ignored, and a brief handover only gets a note.
  */
 import { counted, seconds, shortened } from '../../../core/text/words';
 import {
@@ -22,12 +22,12 @@ import { errorKey, isRaised, nodesText } from './text';
 const handoverMs = 2000;
 /** An outage is over when no call has failed for this long. */
 const gapMs = 1500;
-/** Fewer calls that fail at once are stray ones. */
+/** With fewer failed calls than this, an outage is treated as stray errors, unless one of them hung. */
 const leastFailures = 6;
 
 type Write = EventOf<'write'>;
 
-/** The time from one fault or judgement to the next. `sound` is before the workload's first fault. */
+/** The time between consecutive faults or `judged` events. `sound` means before the first fault that hits the workload. */
 interface Period {
   readonly kind: 'sound' | 'deploy' | 'fault' | 'recovered';
   readonly since: number;
@@ -36,7 +36,7 @@ interface Period {
   /** The nodes that have been up since the cluster was last judged. */
   readonly healthy: readonly Label[];
   readonly up: number;
-  /** A node was killed and has not returned, so it may still hold a lease or a lock. */
+  /** Whether a killed node is still down, and so may still hold a lease or a lock. */
   readonly awaitsKilled: boolean;
 }
 
@@ -48,9 +48,9 @@ interface Call {
 interface Calls {
   readonly state: ClusterState;
   readonly periods: Period[];
-  /** Those on a node that was healthy throughout, in a period in which they must succeed. */
+  /** The writes that had to succeed: made on a continuously healthy node, during a deploy or after recovery. */
   readonly due: Call[];
-  /** The errors of the sound period, by `errorKey`. */
+  /** The errors that occurred before any fault, by `errorKey`. */
   readonly usual: Set<string>;
   readonly looks: EventOf<'look'>[];
   hasQuorumStore: boolean;
@@ -88,13 +88,13 @@ function periodAfter({ type, at }: DrillEvent, last: Period | undefined, state: 
   return { ...common, kind, healthy: up.filter((label) => last?.healthy.includes(label)) };
 }
 
-/** The application did not choose this answer: the call raised, exited, timed out or did not arrive. */
+/** Whether the call raised, exited, timed out or was not delivered, as opposed to being refused by the application. */
 const isBreakdown = ({ answer = '' }: Write): boolean =>
   isRaised(answer) || /:(?:badrpc|nodedown|noconnection|noproc|node_not_running)\b/.test(answer);
 
 const isAcknowledged = ({ outcome }: Write) => outcome === 'acknowledged';
 
-/** A single node that never accepts a write lacks a quorum, so its errors are not those of a sound cluster. */
+/** Whether the control node accepted any write. If not, it lacks a quorum, and its errors must not excuse a cluster's. */
 const worksAlone = (history: Pick<DrillHistory, 'control'>): boolean => callsOf(history.control).state.writes.some(isAcknowledged);
 
 function usualErrors(history: Pick<DrillHistory, 'control' | 'clusters'>): ReadonlySet<string> {
@@ -106,9 +106,9 @@ function usualErrors(history: Pick<DrillHistory, 'control' | 'clusters'>): Reado
 export interface Outage {
   readonly period: Period;
   readonly failed: readonly [Write, ...Write[]];
-  /** When the last of them ended. */
+  /** When the last failed write ended. */
   readonly until: number;
-  /** Too long for a handover, or after a fault as long as the time to settle. */
+  /** Whether the outage is reported: it outlasted a handover in a deploy, or the settle time after a fault. */
   readonly isFailure: boolean;
 }
 
@@ -133,7 +133,7 @@ export function outagesOf(history: DrillHistory, timeline: Timeline): readonly O
   return runs.map((run) => {
     const starts = run.failed.map(({ since }) => since).sort((a, b) => a - b);
     const [first = 0, last = 0] = [starts[0], starts.at(-1)];
-    // On a busy machine a handover takes longer, and so does a look.
+    // Allow extra time on a busy machine, measured by the median duration of a look.
     const lookTimes = looks.flatMap(({ since, at }) => (at >= first && since <= run.until ? [at - since] : [])).sort((a, b) => a - b);
     const slackMs = 3 * Math.min(lookTimes[lookTimes.length >> 1] ?? 0, 1000);
     const allowedMs = slackMs + (run.period.kind === 'deploy' ? handoverMs : Math.max(handoverMs, history.settle.ms));
@@ -152,7 +152,10 @@ export function isUndecided(history: DrillHistory, timeline: Timeline): boolean 
   return state.at - last.until <= gapMs;
 }
 
-/** How many writes a cluster had made when each of its outages had failed a few. The control makes as many, to show a limit that is by design. */
+/**
+ * Returns the most writes that any cluster had made by the first few failures of an outage. The control makes as many, to reveal an
+ * intended limit.
+ */
 export function writesBeforeOutages(history: DrillHistory): number {
   if (!worksAlone(history)) return 0;
   const counts = history.clusters.flatMap((timeline) => {
@@ -171,7 +174,7 @@ export function availabilityOf(history: DrillHistory): { readonly calls: number;
   return { calls: writes.length, usual: byError(excused).map(([first]) => first.answer ?? '') };
 }
 
-/** The most frequent first. */
+/** Groups the writes by error, most frequent first. */
 function byError(writes: readonly Write[]): readonly (readonly [Write, ...Write[]])[] {
   const groups = new Map<string, [Write, ...Write[]]>();
   for (const write of writes) if (!groups.get(errorKey(write.answer))?.push(write)) groups.set(errorKey(write.answer), [write]);

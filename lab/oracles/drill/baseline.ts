@@ -1,4 +1,4 @@
-/** What the application does by design: learned from the control run, and from clusters before their first fault. */
+/** Learns the application's normal behaviour from the control run, and from clusters before their first fault. */
 import type { DrillEvent, DrillHistory, Label, Pid, Process, Report, View } from '../../history/drill';
 import type { ClusterState, NameRecord } from './cluster-state';
 import { allAnswered, applyEvent, emptyState, incremental, isRole, liveHolders, liveProcesses, nodeOf } from './state';
@@ -8,7 +8,7 @@ export type Crash = Extract<Report, { kind: 'crash' }>;
 type ChildExit = Extract<Report, { kind: 'child-exit' }>;
 
 export interface Baseline {
-  /** The names that one node alone holds for good, without a setup. */
+  /** The names that the control node holds permanently, excluding those created by the setup or the workload. */
   readonly permanent: ReadonlyMap<string, NameRecord>;
   /** The names that any cluster has held. */
   readonly seenInCluster: ReadonlySet<string>;
@@ -17,13 +17,13 @@ export interface Baseline {
   readonly transientModules: ReadonlySet<string>;
   /** Modules of which each node runs its own named processes. */
   readonly perNodeModules: ReadonlySet<string>;
-  /** Modules that run without a name in a sound cluster. Absent if no cluster has formed without a fault. */
+  /** Modules that run unregistered standby processes in a healthy cluster. Undefined if no cluster formed without a fault. */
   readonly standbyModules: ReadonlySet<string> | undefined;
-  /** The modules without a name that run once on one node, and once in a cluster. */
+  /** Modules with exactly one unregistered process, both on a single node and across a whole cluster. */
   readonly singletons: ReadonlyMap<string, Process>;
   /** The views that have spanned nodes, by `viewKey`. */
   readonly sharedViews: ReadonlySet<string>;
-  /** The views that each node of a sound cluster has. */
+  /** The views that every node of a healthy cluster has, by `viewKey`. */
   readonly viewsOnEachNode: ReadonlySet<string>;
   readonly controlCrashes: readonly Crash[];
   readonly controlExits: readonly ChildExit[];
@@ -46,7 +46,7 @@ type Census = ReadonlyMap<string, CensusEntry>;
 
 interface Learned {
   readonly state: ClusterState;
-  /** When it first settled, before any fault and the setup. */
+  /** A snapshot from when the cluster first settled, before the setup and any fault. */
   formed: { readonly census: Census; readonly nodes: number; readonly views: readonly string[] } | undefined;
   afterSetup: Census | undefined;
   /** The modules of which a process has exited without a fault. */
@@ -135,7 +135,9 @@ function censusOf(state: ClusterState): Census {
   return census;
 }
 
-/** A helper without a name runs beside the holder too. A standby runs in its place on the other nodes. */
+/**
+ * Whether some node runs more unregistered processes than a holder's node does. Those are standbys; helpers also run next to the holder.
+ */
 function hasStandby({ pids, named }: CensusEntry): boolean {
   const unnamedOn = (node: Label) => pids.filter((pid) => nodeOf(pid) === node).length - (named.get(node) ?? 0);
   const besideHolder = named.size > 0 ? Math.min(...[...named.keys()].map(unnamedOn)) : 0;
@@ -164,7 +166,7 @@ export function baselineOf(history: DrillHistory): Baseline {
   const alone = control.formed?.census ?? censusOf(control.state);
   const formed = clusters.flatMap(({ formed }) => (formed && formed.nodes > 1 ? [formed] : []));
   const released = all.flatMap(({ state }) => [...state.names].filter(([, record]) => record.releasedWithoutFault && !isRole(record)));
-  // A fault can hold up such a process, so that it keeps its name for longer.
+  // Treat the control's short-lived holders as transient, since a fault can delay one until it looks permanent.
   const brief = [...control.state.names.values()].filter((record) => !record.isLasting && record.heldSince.size === 0 && !isRole(record));
   const modulesWhere = (holds: (entry: CensusEntry, module: string, nodes: number) => boolean) =>
     new Set(formed.flatMap(({ census, nodes }) => [...census].flatMap(([module, entry]) => (holds(entry, module, nodes) ? [module] : []))));

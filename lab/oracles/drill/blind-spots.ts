@@ -1,4 +1,4 @@
-/** Where a drill saw too little of a partition to say that an invariant held. */
+/** Finds partitions during which an invariant was sampled too little to conclude that it held. */
 import type { DrillHistory, Invariant, Label } from '../../history/drill';
 import { isAbout, isUnanswered, overlapMs } from './invariants';
 import { longestWindowMs, type Partition, type Snapshot } from './partitions';
@@ -7,19 +7,22 @@ import { nodesText } from './text';
 
 export interface BlindSpot {
   readonly text: string;
-  /** Otherwise it follows from the application's design, and only qualifies a pass. */
+  /** False if the gap follows from the application's design, and is only a note on a pass. */
   readonly isInconclusive: boolean;
 }
 
 export function blindSpotsOf({ drill }: DrillHistory, partition: Partition): readonly BlindSpot[] {
-  // Only a cut that both sides have noticed is sure to have been watched. A script may leave any other state at once.
+  // Full sampling is guaranteed only if the sides noticed the cut one after the other. A script may leave any other cut immediately.
   const isStaggered = partition.unaware.length > 0 && partition.lastNoticedAt !== Infinity;
   if (!isStaggered && partition.scenario !== 'steps') return [];
   const find = isStaggered ? blindSpotOf : unansweredIn;
   return drill.invariants.flatMap((invariant) => (invariant.kind === 'eventually' ? [] : (find(invariant, partition) ?? [])));
 }
 
-/** A call to a silent peer blocks by design, so only a cut that all have noticed is inconclusive. */
+/**
+ * Reports nodes that never evaluated the invariant in time. Calls to silent peers block by design, so this is inconclusive only after all
+ * nodes noticed the cut.
+ */
 function unansweredIn({ name }: Invariant, { snapshots, up, lastNoticedAt }: Partition): BlindSpot | undefined {
   const unread = up.filter((label) => snapshots.every(({ looks }) => isUnanswered(looks.get(label), name)));
   if (snapshots.length === 0 || unread.length === 0) return undefined;

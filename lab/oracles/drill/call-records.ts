@@ -1,8 +1,8 @@
-/** Keeps, for each call and key, on which nodes it is true. */
+/** Tracks the nodes on which each read returns true, per key. */
 import type { DrillEvent } from '../../history/drill';
 import type { ClusterState } from './cluster-state';
 
-/** Updates `state.calls`, before the event is applied to the rest. */
+/** Updates `state.calls`. Must run before the event is applied to the rest of the state. */
 export function noteCalls(state: ClusterState, event: DrillEvent): void {
   const lastVerdict = state.judgedAt.at(-1) ?? 0;
   if (event.type === 'node' && event.state !== 'up') for (const { trueOn } of state.calls.values()) trueOn.delete(event.node);
@@ -15,7 +15,7 @@ export function noteCalls(state: ClusterState, event: DrillEvent): void {
     const hasFlipped = Boolean(isTrue) !== record.trueOn.has(event.node);
     if (isTrue) record.trueOn.add(event.node);
     else record.trueOn.delete(event.node);
-    // It follows the changes, as `empty?/1` does on the last node that none has reached.
+    // A read that flips without a fault reflects data, not leadership: e.g. `empty?/1` on the only node that no change has reached.
     if (hasFlipped && (state.fault?.at ?? 0) <= lastVerdict) record.onlyOn = undefined;
   }
 }

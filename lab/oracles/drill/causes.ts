@@ -9,7 +9,7 @@ export interface Cause {
   readonly consequences: readonly Sighting[];
 }
 
-/** Each kind's rule. A kind can be the cause only of those below it. */
+/** Maps each problem kind to its rule. Order matters: a kind cannot be the cause of one listed before it. */
 export const ruleOf: Readonly<Record<Exclude<ProblemKind, 'unknown'>, string>> = {
   'application-exits': 'drill-application-exits',
   'boot-fails': 'drill-boot-fails',
@@ -77,9 +77,9 @@ function explains(cause: Sighting, effect: Sighting): boolean {
   const { kind, module, subject, nodes } = cause.problem;
   const { problem } = effect;
   const sameProcess = (module !== undefined && module === problem.module) || (problem.place !== undefined && samePlace(cause, effect));
-  // A reset is known to be about one process. What `observe` reads is not.
+  // A state reset belongs to one known process, whereas `observe` may read the state of any.
   const isState = problem.kind === 'state-reset' ? sameProcess : problem.kind.startsWith('state-') || problem.kind === 'dead-node';
-  // Lost data and a broken invariant are what the user asked about, whatever led to them.
+  // Always report data loss and broken invariants separately: the user asked for these checks.
   if (['write-lost', 'write-duplicated', 'overlap', 'always-false', 'assertion-fails'].includes(problem.kind)) return false;
   if (problem.kind === 'no-longer-works') return kind === problem.kind || stopsCalls.includes(kind);
   if (problem.kind.startsWith('calls-')) return stopsCalls.includes(kind);
@@ -113,7 +113,7 @@ function explains(cause: Sighting, effect: Sighting): boolean {
     case 'runs-twice':
       return isState || problem.kind === kind || sameProcess;
     case 'name-unknown':
-      // `{registry, key}`
+      // Subjects have the form `{registry, key}`, so this compares the registries.
       return isState || (problem.kind === kind && subject.split(',')[0] === problem.subject.split(',')[0]);
     case 'views-differ':
       return isState;

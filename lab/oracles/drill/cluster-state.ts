@@ -1,4 +1,4 @@
-/** What the oracles know of a cluster at one moment. Types only. */
+/** The oracles' model of a cluster at one moment. Types only. */
 import type { EventOf, Holder, Label, Look, NodeState, Observation, Pid, Process, ScenarioName } from '../../history/drill';
 import type { CallOutcome, ProcessState } from '../../history/traffic';
 import type { Version } from '../../history/versions';
@@ -14,25 +14,25 @@ export interface Sample {
 export interface NameRecord extends Pick<Holder, 'registry' | 'name'> {
   readonly firstSeenAt: number;
   lastSeenAt: number;
-  /** Its holders at `lastSeenAt`. */
+  /** The name's holders at `lastSeenAt`. */
   last: readonly Pid[];
-  /** All its holders. A role has no process. */
+  /** Every holder that the name has had. The process is undefined for a role. */
   readonly holders: Map<Pid, Process | undefined>;
   readonly exits: Map<Pid, { readonly reason: string; readonly finished: boolean; readonly withNode: boolean }>;
-  /** Each state of its only holder, from the time when the cluster had formed. */
+  /** The holder's successive states since the cluster formed, sampled while the name had exactly one holder. */
   readonly samples: Sample[];
-  /** When each of its holders at `lastSeenAt` was first seen with it. */
+  /** When each holder in `last` was first seen holding the name. */
   heldSince: ReadonlyMap<Pid, number>;
-  /** A holder has kept it for about a second. The name of an upload or a request comes and goes sooner, and cannot be lost. */
+  /** Whether a holder has kept the name for about a second. Shorter-lived names, such as an upload's, are never reported as lost. */
   isLasting: boolean;
-  /** Before any fault, it was given up by a process that lived on or finished: a lock, or a job. */
+  /** Whether, before any fault, a holder released the name and stayed alive or finished normally, as with a lock or a job. */
   releasedWithoutFault: boolean;
 }
 
 export interface CallRecord extends Pick<CallOutcome, 'call' | 'key'> {
-  /** The node that made it first. */
+  /** The first node to make the call. */
   readonly firstOn: Label;
-  /** The nodes that are up, and on which it was true when they last made it. */
+  /** The running nodes on which the call last returned true. */
   readonly trueOn: Set<Label>;
   /** The only node on which it was true after the setup, unless that has since changed without a fault. */
   onlyOn: Label | undefined;
@@ -49,9 +49,9 @@ export interface ClusterState {
   readonly clocks: Map<Label, number>;
   /** Each node's last answer, however old. */
   readonly lastLooks: Map<Label, Look>;
-  /** Each node's answer before that. */
+  /** Each node's look before the one in `lastLooks`. */
   readonly earlierLooks: Map<Label, Look>;
-  /** The looks of the application's nodes that answered the last look and have been up since. */
+  /** The current looks: only from application nodes that answered the latest poll and are still up. */
   readonly looks: Map<Label, Look>;
   /** When the last look was asked for. */
   lookedSince: number;
@@ -59,11 +59,11 @@ export interface ClusterState {
   fault: EventOf<'node' | 'links' | 'clock' | 'database' | 'migrated'> | undefined;
   /** The times at which the drill stopped waiting for the cluster to settle. */
   readonly judgedAt: number[];
-  /** When the last fault came that met a judged cluster. */
+  /** The time of the latest fault that was the first after a `judged` event. */
   unsettledAt: number;
   /** For each node that is up, the calls that failed when it last made them. */
   readonly failedCalls: Map<Label, readonly CallOutcome[]>;
-  /** By call and key. */
+  /** Keyed by call index and key. */
   readonly calls: Map<string, CallRecord>;
   setupAt: number | undefined;
   expected: Observation | undefined;
@@ -72,7 +72,7 @@ export interface ClusterState {
   readonly writes: EventOf<'write'>[];
   /** Every name that has had a live holder, by `nameKey`. */
   readonly names: Map<string, NameRecord>;
-  /** How each holder ended. That may be reported before the look that saw it is complete. */
+  /** How each holder exited. An exit may be reported before the look that saw the holder is recorded. */
   readonly exits: Map<Pid, { readonly reason: string; readonly withNode: boolean; readonly forced: boolean }>;
   /** For each node, what `observe` returned when the cluster was last judged with that node up. */
   readonly observedWith: Map<Label, Observation | undefined>;

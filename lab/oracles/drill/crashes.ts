@@ -1,4 +1,4 @@
-/** The user's code does not crash where it does not in the control run. */
+/** Reports crashes in the user's code that do not occur in the control run. */
 
 import { shortened } from '../../../core/text/words';
 import type { Label } from '../../history/drill';
@@ -7,12 +7,15 @@ import type { Moment, Problem } from './problem';
 
 const clusterReason = /noconnection|nodedown|badrpc|erpc|already_started/;
 
-/** The loser of a name conflict exits, and so does a watcher that returns `{:stop, reason, state}` in order to be restarted. */
+/** Matches intentional exits: the loser of a name conflict, or a watcher that returns `{:stop, reason, state}` in order to be restarted. */
 export const deliberate = /name_conflict|syn_resolve_kill|^\(exit\) (?:no connection$|killed$|:\w+$|\{:nodedown,)/;
 
 const connectionError = /DBConnection\.|Postgrex\.(?!Error)|query_canceled/;
 
-/** Without its database a process may crash and restart, and so may those that call it on that node. An application that exits is judged apart. */
+/**
+ * Whether a database cut explains the crash: a connection error, or a caller's exit on the cut-off node. Application exits are checked
+ * separately.
+ */
 function lacksDatabase({ fault }: Moment['state'], node: Label, reason: string): boolean {
   return fault?.type === 'database' && (connectionError.test(reason) || (fault.node === node && reason.startsWith('(exit)')));
 }

@@ -1,6 +1,6 @@
 /**
- * A value on which the nodes agree does not name a dead node as it did while that node ran. An entry that changed when the node left, such
- * as its status or a line of a log, shows that the application knows.
+ * Reports an observed value that, on every node, still mentions a dead node exactly as when it was running. An entry that changed when the
+ * node left (a status, a log line) shows that the application noticed.
  */
 import { consoleLabel, type Label, type Observation } from '../../history/drill';
 import { observations, targetOf } from './observed';
@@ -10,7 +10,7 @@ import { nodesText } from './text';
 
 interface Mention {
   readonly node: Label;
-  /** The elements that name it. */
+  /** The elements of the observed value that mention the node. */
   readonly text: string;
 }
 
@@ -35,7 +35,7 @@ export const deadNodes: LookOracle = (moment) => {
   ];
 };
 
-/** The dead nodes that the value may name, with the reason. */
+/** Returns a note for each mention of a dead node that is tolerated, with the reason. */
 export function deadNodeNotes(moment: Moment): readonly string[] {
   return unchangedMentions(moment).flatMap((mention) => {
     const excuse = excuseFor(moment, mention);
@@ -59,7 +59,10 @@ function unchangedMentions({ state, baseline }: Moment): readonly Mention[] {
 
 const pastWords = /\b(?:logs?|history|audits?|events?|journal|trail|created|creator|origin|author|\w+(?:ed|en) by)\b/;
 
-/** Nothing in a value says whether it is about the present, so what may well be about the past gets the benefit of the doubt. */
+/**
+ * Returns why the mention may be legitimate: it looks like configuration, a log or setup data. A value does not reveal whether it is
+ * historical, so these get the benefit of the doubt.
+ */
 function excuseFor({ history, state }: Moment, { node, text }: Mention): string | undefined {
   const { observe, setup } = history.drill.expressions;
   const alone = stateOf(history.control);

@@ -1,4 +1,4 @@
-/** No processes wait for each other for ever. A call that its callee just does not answer yet, such as a long poll, is no deadlock. */
+/** Detects cycles of blocked calls, and calls stuck on a library's server. Other unanswered calls, such as long polls, are not reported. */
 import type { Pid, Process } from '../../history/drill';
 import { waitKey } from './baseline';
 import type { LookOracle, Problem } from './problem';
@@ -36,13 +36,13 @@ export const deadlock: LookOracle = ({ baseline, state }) => {
     const chain = chainFrom(pid, processes);
     const last = processes.get(chain.at(-1) ?? '');
     if (last?.waits?.on === pid) add('deadlock', chain);
-    // The servers of the registries answer at once, unless their own protocol is stuck.
+    // Registry servers reply immediately unless their own protocol is stuck.
     else if (isLibraryServer(callee) && !baseline.controlWaits.has(waitKey(process))) add('stuck', chain);
   }
   return [...problems.values()];
 };
 
-/** The process, its callee, and so on, each once. */
+/** Follows blocked calls from `start`, and returns each process on the way once. */
 function chainFrom(start: Pid, processes: ReadonlyMap<Pid, Process>): readonly Pid[] {
   const chain = new Set([start]);
   for (const pid of chain) {

@@ -1,4 +1,4 @@
-/** Recognises an overlap that lasted only until the old holder noticed the cut. */
+/** Recognises a split brain that lasted only until the old holder noticed the cut. */
 import type { Label } from '../../history/drill';
 import { isUnanswered } from './invariants';
 import { longestWindowMs, type Partition, type Snapshot } from './partitions';
@@ -6,7 +6,10 @@ import type { Problem } from './problem';
 import { nodeOf } from './state';
 import { nodesText } from './text';
 
-/** Adds the window and its remedy to the overlap of the name `key`, confirmed at `at`, unless it has another cause. */
+/**
+ * Adds an explanation and advice to `overlap` if late detection of the cut caused it. `key` is the name's key; `at` is when it was
+ * confirmed.
+ */
 export function withDetectionWindow(overlap: Problem, key: string, at: number, partitions: readonly Partition[]): Problem {
   const partition = partitions.find(({ since, until }) => since <= at && at <= until);
   if (partition?.tickMs === undefined) return overlap;

@@ -1,25 +1,25 @@
-/** A read that is true on exactly one node of a sound cluster, as `leader?/0` is, is not true on two once a fault is over. */
+/** Reports a read like `leader?/0`, true on exactly one node of a healthy cluster, that stays true on several after a fault. */
 import type { DrillHistory, Label } from '../../history/drill';
 import type { CallRecord, ClusterState } from './cluster-state';
 import type { LookOracle, Problem } from './problem';
 import { replay, upNodes } from './state';
 import { calledIn, nodesText, takesKey } from './text';
 
-/** The keys for which this read is true on one node only. */
+/** Returns the read's records for the keys that were true on exactly one node before any fault. */
 export function exclusiveIn({ drill: { calls = [], nodes } }: DrillHistory, state: ClusterState, call: number): readonly CallRecord[] {
   if (calls[call]?.role !== 'read') return [];
-  // Of two nodes, one is also the only follower.
+  // In a two-node drill the read may mean "is follower", which is rightly true twice while a third node is up.
   if (nodes === 2 && upNodes(state).length > 2) return [];
   const all = [...state.calls.values()];
   const own = all.filter((record) => record.call === call && record.onlyOn !== undefined);
-  // What a start has stored on its own node may be copied to the others later, or end with that node.
+  // A read that is true only where `start` ran may just see local data, which can later be replicated or die with that node.
   const followsStart = ({ key, onlyOn }: CallRecord) =>
     all.some((other) => other.key === key && calls[other.call]?.role === 'start' && other.firstOn === onlyOn);
   const isElsewhere = nodes === 2 && calls.some(({ role }) => role === 'start') && !own.some(followsStart);
   return takesKey(calls[call].text) && (own.every(followsStart) || isElsewhere) ? [] : own;
 }
 
-/** Such reads that were true on several nodes at the end of a partition. An AP design allows that, so it is no failure. */
+/** Yields the exclusive reads that were true on several nodes when a partition ended. Not a failure, since an AP design allows it. */
 export function* splitReads(history: DrillHistory): Iterable<{ readonly text: string; readonly nodes: readonly Label[] }> {
   const { calls, invariants } = history.drill;
   if (!calls || invariants.some(({ kind }) => kind === 'at-most-one')) return;

@@ -1,4 +1,4 @@
-/** The oracles of a drill: what is wrong with a cluster now, and what went wrong over its life. */
+/** Runs the drill oracles, on a cluster's current state (`problemsNow`) or on its whole timeline (`examine`). */
 import { counted } from '../../../core/text/words';
 import { consoleLabel, type DrillHistory, type Label, type ScenarioName, type Timeline } from '../../history/drill';
 import { handoverNote, outageProblem, outagesOf } from './availability';
@@ -43,7 +43,7 @@ const lookOracles: readonly LookOracle[] = [
   exclusiveReads,
 ];
 
-/** What is wrong at the last look. A cluster has settled when this stays empty. */
+/** Returns the problems at the latest look. A cluster has settled when this stays empty. */
 export function problemsNow(history: DrillHistory, timeline: Timeline): readonly Problem[] {
   const moment = { history, baseline: baselineOf(history), state: stateOf(timeline) };
   return [...problemsAt(moment), ...(timeline === history.control ? [] : awaitedRoles(moment))];
@@ -57,7 +57,7 @@ function problemsAt(moment: Moment): readonly Problem[] {
   return [{ kind: 'unknown', key: 'unanswered', subject: nodesText(nodes), nodes, details: [`${nodesText(nodes)} did not answer`] }];
 }
 
-/** A fault that comes before the first election would test nothing. */
+/** Keeps a new cluster unsettled until each role has had a holder, since a fault before the first election would test nothing. */
 function awaitedRoles({ history: { drill }, state }: Moment): readonly Problem[] {
   if (state.judgedAt.some((at) => at > (state.setupAt ?? 0)) || (drill.expressions.setup && state.setupAt === undefined)) return [];
   return drill.invariants
@@ -71,16 +71,16 @@ function awaitedRoles({ history: { drill }, state }: Moment): readonly Problem[]
     }));
 }
 
-/** Whether the next scenario needs a new cluster: a node has failed, or something stayed wrong. */
+/** Whether the next scenario needs a new cluster, because a node has failed or a problem has persisted. */
 export function isDamaged(history: DrillHistory, timeline: Timeline): boolean {
   if ([...stateOf(timeline).nodes].some(([label, state]) => label !== consoleLabel && isBroken(state))) return true;
-  // What restarts break with one version too must not end a deploy.
+  // A deploy continues despite lasting problems, since restarts may cause them with a single version too.
   if (stateOf(timeline).versions.size > 0) return false;
   if (!timeline.events.some((event) => event.type === 'judged' && !event.settled)) return false;
   return examine(history, timeline).sightings.some(({ lasting, problem }) => lasting && !awaitsRestart(problem));
 }
 
-/** Whether writes are lost shows only when the node that may have them on its disk is back. */
+/** Whether a write loss is still unconfirmed, because a node that is down may have the writes on disk. */
 const awaitsRestart = ({ kind, dead }: Problem): boolean => kind === 'write-lost' && dead !== undefined;
 
 function whileDown(problem: Problem, down: ReadonlySet<Label>): Problem {
@@ -90,22 +90,22 @@ function whileDown(problem: Problem, down: ReadonlySet<Label>): Problem {
   return { ...problem, dead, details: [...details, `They may be on the disk of ${nodesText(dead)}, which was not read again.`] };
 }
 
-/** A problem that counts, with when and how it came about. */
+/** A confirmed problem, with its time, scenario and preceding fault. */
 export interface Sighting {
   readonly problem: Problem;
   readonly at: number;
   readonly scenario: ScenarioName;
-  /** The last fault before it, and the state of the links. */
+  /** The last fault event before the problem. */
   readonly fault: ClusterState['fault'];
-  /** It outlasted the wait for the cluster to settle. */
+  /** Whether the problem outlasted the wait for the cluster to settle. */
   readonly lasting: boolean;
 }
 
 export interface Examination {
   readonly sightings: readonly Sighting[];
-  /** What is by design. */
+  /** Remarks on behaviour that is not reported as a failure. */
   readonly notes: readonly { readonly scenario: ScenarioName; readonly text: string }[];
-  /** The acknowledged values that a node lacks, and the values that one has twice, when the cluster was judged. */
+  /** The acknowledged values that some node lacked when the cluster was judged. `duplicated` has those that a node stored twice. */
   readonly lost: ReadonlySet<number>;
   readonly duplicated: ReadonlySet<number>;
   /** The acknowledged values that were neither read back after the last fault nor found to be lost. */
@@ -119,14 +119,14 @@ export function examine(history: DrillHistory, timeline: Timeline, baseline: Bas
   const lost = new Set<number>();
   const duplicated = new Set<number>();
   const claims: Claims = new Map();
-  // The history of an earlier release keeps its verdict and its notes.
+  // Skip partitions recorded by older releases (no `tickMs`), so that their histories keep the same verdict and notes.
   const partitions = partitionsOf(timeline).filter(({ tickMs }) => tickMs !== undefined);
   const noted = new Set<string>();
   const unsettled = events.flatMap((event) => (event.type === 'judged' && !event.settled ? [event] : []));
   const first = events.find((event) => event.type === 'scenario')?.scenario ?? history.drill.scenarios[0] ?? 'boot';
   const firstCallAt = events.find((event) => event.type === 'script-call')?.since ?? Infinity;
   const isScriptFinished = events.some((event) => event.type === 'script-end' && event.outcome === 'finished');
-  /** The nodes that will restart with their files, and the writes that no other node had meanwhile. */
+  /** The stopped nodes that will restart with their files. `absent` tracks the writes that no running node has in the meantime. */
   const down = new Set<Label>();
   let absent: { readonly key: string; readonly values: readonly number[] } | undefined;
   let found: readonly number[] = [];
@@ -152,7 +152,7 @@ export function examine(history: DrillHistory, timeline: Timeline, baseline: Bas
     if (event.type === 'node' && isBroken(event.state)) sight(lifecycleProblem(event, events.slice(0, events.indexOf(event)), baseline));
     if (event.type === 'report' && event.report.kind === 'crash') {
       const crash = crashProblem(moment, event.node, event.report);
-      // The control runs no script, so it cannot show that the same calls would leave a single node unharmed.
+      // A crash in a script before any fault is only a note: the control runs no script, so the calls might crash a single node too.
       if (crash && !state.fault && event.at >= firstCallAt) note(crash.key, `Before any fault, ${crash.details[0]}`);
       else sight(crash);
     }
@@ -226,7 +226,7 @@ export function examine(history: DrillHistory, timeline: Timeline, baseline: Bas
   for (const scenario of new Set(outages.map(({ period }) => period.scenario ?? first))) {
     const own = outages.filter(({ period }) => (period.scenario ?? first) === scenario);
     const failures = own.filter(({ isFailure }) => isFailure);
-    // Each node of a deploy repeats the outage of the first.
+    // Report only the first outage of each kind, since a deploy repeats it for every node.
     for (const outage of failures.filter((each) => each === failures.find(({ period }) => period.kind === each.period.kind))) {
       const problem = outageProblem(history, timeline, outage);
       sightings.set(`${scenario} ${problem.key}`, { problem, at: outage.until, scenario, fault: outage.period.fault, lasting: false });
@@ -239,7 +239,10 @@ export function examine(history: DrillHistory, timeline: Timeline, baseline: Bas
   return { sightings: [...sightings.values()], notes, lost, duplicated, unchecked };
 }
 
-/** Something was wrong when the wait ended, but not for long enough to be sure. Groups whose members come and go never agree for long. */
+/**
+ * Returns an inconclusive problem for a cluster that never settled but had no lasting problem. Differing views are ignored, since groups
+ * with changing members never agree for long.
+ */
 function unrest(problems: readonly Problem[]): Problem | undefined {
   const problem = problems.find(({ kind, key }) => kind !== 'views-differ' && key !== 'unanswered');
   if (!problem) return undefined;
@@ -247,7 +250,7 @@ function unrest(problems: readonly Problem[]): Problem | undefined {
   return { ...problem, kind: 'unknown', key: 'unrest', details };
 }
 
-/** The problems of the last look that all the looks have. A look that a node missed counts only if there is no other. */
+/** Returns the problems present in all looks. Looks that a node did not answer are ignored, unless there are no others. */
 function lastingOf(looks: readonly (readonly Problem[])[]): readonly Problem[] {
   const complete = looks.filter((problems) => !problems.some(({ key }) => key === 'unanswered'));
   const counted = complete.length > 0 ? complete : looks;

@@ -5,7 +5,10 @@ import type { LookOracle, Moment, Problem } from './problem';
 import { isRole, liveHolders, nodeOf, upNodes } from './state';
 import { byAnswer, isRaised, nodesText } from './text';
 
-/** Nodes answer a look at different moments, so a handover can show two holders once. An overlap counts when it has lasted this long. */
+/**
+ * How long a name must have two holders to count as an overlap. Nodes answer at different moments, so one look can see both ends of a
+ * handover.
+ */
 export const overlapMs = 900;
 
 export const isExclusive = ({ kind }: Invariant): boolean => kind === 'at-most-one' || kind === 'unique-name';
@@ -14,7 +17,7 @@ export const isExclusive = ({ kind }: Invariant): boolean => kind === 'at-most-o
 export const isUnanswered = (look: Look | undefined, name: string): boolean =>
   !look || look.unread.includes(`the invariant ${JSON.stringify(name)}: no answer`);
 
-/** For each holder of a name that has several, the time by which it is known to have held the name, without a break since. */
+/** For each name with several holders, the time since which each is known to have held it continuously. */
 export type Claims = Map<string, Map<Pid, number>>;
 
 /** Updates `claims` with the last look, and returns the names that two holders have held together for `overlapMs`. */
@@ -26,8 +29,8 @@ export function confirmedOverlaps({ state }: Moment, claims: Claims): ReadonlyMa
   for (const key of new Set([...claims.keys(), ...shared])) {
     const before = claims.get(key) ?? new Map<Pid, number>();
     const holders = (held.get(key) ?? []).map(({ pid }) => pid);
-    // A node that runs but missed this look keeps its claim. A frozen one starts anew when it wakes.
-    // So does one whose invariant was late during a cut, except in the history of an earlier release.
+    // A running node keeps its claim if it missed this look or, during a cut, its invariant timed out (not in histories of older releases).
+    // A frozen node's claim restarts when it wakes.
     const hasMissed = (look: Look | undefined) =>
       state.links.tickMs === undefined ? !look : isUnanswered(look, state.names.get(key)?.name ?? '');
     const silent = [...before].filter(([pid]) => up.includes(nodeOf(pid)) && hasMissed(state.looks.get(nodeOf(pid))));
@@ -40,7 +43,7 @@ export function confirmedOverlaps({ state }: Moment, claims: Claims): ReadonlyMa
   return overlaps;
 }
 
-/** Horde and syn list a name with its registry or scope, which `unique_name` may leave out. */
+/** Whether the invariant restricts this role or name. `unique_name` may omit the registry or scope of a Horde or syn name. */
 export function isAbout({ kind, name }: Invariant, holder: Pick<Holder, 'registry' | 'name'>): boolean {
   if (kind === 'at-most-one') return holder.registry === 'role' && holder.name === name;
   if (kind !== 'unique-name' || isRole(holder)) return false;

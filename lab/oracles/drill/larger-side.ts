@@ -1,11 +1,14 @@
-/** Whether the majority stayed available during a partition. Code that does nothing then is safe too, so a pass has to say it. */
+/**
+ * Determines whether the majority side stayed available during a partition. Doing nothing also satisfies safety invariants, so a pass must
+ * mention it.
+ */
 import { enumerated } from '../../../core/text/words';
 import type { DrillHistory, Label, ScenarioName } from '../../history/drill';
 import { isAbout, isExclusive, isUnanswered, overlapMs } from './invariants';
 import { type Partition, partitionsOf, type Snapshot } from './partitions';
 import { nodeOf } from './state';
 
-/** A value is `undefined` if the drill saw too little to tell. */
+/** The availability of the majority side. `held` and `acceptedWrites` are undefined if there were too few samples to tell. */
 export interface LargerSide {
   readonly scenario: ScenarioName;
   readonly nodes: readonly Label[];

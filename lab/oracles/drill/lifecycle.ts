@@ -1,4 +1,4 @@
-/** Each node boots, keeps its applications running, and stops when it is asked to. */
+/** Checks that each node boots, keeps its applications running, and stops on request. */
 
 import { shortened } from '../../../core/text/words';
 import { consoleLabel, type DrillEvent, type EventOf, type Label, type NodeState, type Report } from '../../history/drill';
@@ -23,7 +23,7 @@ export function lifecycleProblem(event: DrillEvent, before: readonly DrillEvent[
   const recent = kind === 'stop-hangs' ? [] : recentReports(event.node, event.at, before);
   const reports = recent.map(({ report }) => report);
   const exit = reports.find((report) => report.kind === 'application-exit');
-  // The exit only says `:shutdown`. The innermost supervisor gives up first, and names the culprit.
+  // The application's exit reason is just `:shutdown`. The innermost supervisor gives up first, and its report names the failing child.
   const gaveUp = reports.filter((report) => report.kind === 'supervisor-gave-up');
   const culprit = gaveUp.find(({ place }) => place) ?? gaveUp[0];
   const crashes = reports.filter((report) => report.kind === 'crash').reverse();
@@ -59,10 +59,10 @@ export function lifecycleProblem(event: DrillEvent, before: readonly DrillEvent[
   };
 }
 
-/** A crash of another process belongs to a cascade if the culprit's first failure follows within this time. */
+/** Another process's crash counts as the trigger if it precedes the failing child's first failure by at most this long. */
 const knockOnMs = 500;
 
-/** The crash in the user's code that began the cascade. The later ones are often restarts that find the remains of the first. */
+/** Returns the crash in the user's code that started the cascade. Later crashes are often just restarts that hit its leftovers. */
 function originOf(recent: readonly EventOf<'report'>[], culprit: string | undefined, baseline: Baseline): Crash | undefined {
   const began = recent.find(
     ({ report }) =>
@@ -78,7 +78,7 @@ function originOf(recent: readonly EventOf<'report'>[], culprit: string | undefi
     )?.report;
 }
 
-/** Whether a process ends in a way that it does not on one node alone. */
+/** Whether this crash or exit did not occur in the control run. */
 export function isUnusual(
   { module, place }: Extract<Report, { kind: 'crash' | 'child-exit' }>,
   { controlCrashes, controlExits }: Baseline,
@@ -91,13 +91,16 @@ export function gaveUpText({ supervisor, child, module }: Extract<Report, { kind
   return `${supervisor === 'Supervisor.Default' ? 'an unnamed supervisor' : supervisor} shuts down after too many restarts of ${child ?? module}`;
 }
 
-/** The cause comes last, so a long reason loses the supervisors above the child that failed. */
+/** Shortens a long exit reason by dropping the outer supervisors, since the root cause comes last. */
 function causeOf(reason: string): string {
   const innermost = reason.lastIndexOf('failed to start child: ');
   return shortened(reason.length > 500 && innermost > 0 ? `… ${reason.slice(innermost)}` : reason, 1500);
 }
 
-/** A supervisor counts restarts for five seconds by default, and its tree then needs time to shut down. */
+/**
+ * How long before an exit a crash may have caused it: a supervisor's default restart period is five seconds, and its tree then has to shut
+ * down.
+ */
 export const cascadeMs = 15_000;
 
 function recentReports(node: Label, at: number, events: readonly DrillEvent[]): readonly EventOf<'report'>[] {

@@ -1,4 +1,4 @@
-/** Nothing goes wrong in a deploy of two versions that does not with each version alone. */
+/** Finds version clashes: problems of a mixed-version deploy that neither version has on its own. */
 import { shortened } from '../../../core/text/words';
 import type { DrillEvent, DrillHistory, EventOf, Label, Outline, Timeline } from '../../history/drill';
 import type { Place } from '../../history/place';
@@ -14,9 +14,9 @@ import { calledIn, errorKey, isRaised } from './text';
 import { viewText } from './views';
 
 export interface Suspect extends Sighting {
-  /** The same for what a control shows too. */
+  /** A key for matching this problem against those of the single-version controls. */
   readonly signature: string;
-  /** What was raised, and in which version. */
+  /** The raised error and the version that raised it, if any. */
   readonly raised?: { readonly error: string; readonly version: Version; readonly inJob: boolean; readonly message?: string | undefined };
 }
 
@@ -27,10 +27,13 @@ export interface Mixture {
   readonly doubt: string | undefined;
 }
 
-/** Any restart can cause these, and a control may miss them by chance. They count only if they last. */
+/** Matches errors that any restart can cause, and that a control may miss by chance. They count only if they persist. */
 const ofRestart =
   /:(?:noconnection|nodedown|noproc|already_started|shutdown|timeout|node_not_running)\b|\((?:EXIT|exit)\) (?:normal|killed|shutdown|time out|no process|no connection)|^no answer|ETS table|unknown registry|ConnectionError|cached plan/;
-/** The call that exited, its message, and the user's own keys. */
+/**
+ * Matches the parts of an error that contain user data (the exited call, its message, map keys), which could be mistaken for a restart
+ * error.
+ */
 const applicationData = /^.*(?=\(EXIT\))|, given .*|\(KeyError\).*/g;
 
 export const isDeploy = (timeline: Timeline): boolean => stateOf(timeline).versions.size > 0;
@@ -72,10 +75,10 @@ function raisedIn({ drill }: DrillHistory, event: DrillEvent, state: ClusterStat
   });
 }
 
-/** The arguments of a change may differ between the versions. */
+/** Identifies a change by its function alone, since its arguments may differ between versions. */
 const spreadKey = ({ calls }: Outline, { change, call }: EventOf<'spread'>): string => `${calledIn(calls?.[change]?.text ?? '')} ${call}`;
 
-/** For each read and direction: a change never showed on a node of the other version, in at least two tries. */
+/** Finds changes that never reached a node of the other version in two or more tries, per read and direction. */
 function unheard({ drill }: DrillHistory, timeline: Timeline): readonly Suspect[] {
   const tries = new Map<string, { event: EventOf<'spread'>; from: Version | undefined; node: Label; fault: Sighting['fault'] }[]>();
   for (const [event, { versions, fault }] of replay(timeline)) {
@@ -107,7 +110,7 @@ function unheard({ drill }: DrillHistory, timeline: Timeline): readonly Suspect[
   });
 }
 
-/** Whether a lost process shows as missing or as reset depends on timing. */
+/** Treats a reset like a missing holder, since timing decides which of the two a lost process shows as. */
 function signatureOf({ kind, module, subject }: Problem): string {
   return `${kind === 'unknown' ? kind : ruleOf[kind === 'state-reset' ? 'no-holder' : kind]} ${module ?? errorKey(subject)}`;
 }
@@ -121,20 +124,22 @@ function troubleIn(history: DrillHistory, timeline: Timeline): readonly Suspect[
   return [...raised.values(), ...others.map((each) => ({ ...each, signature: signatureOf(each.problem) })), ...unheard(history, timeline)];
 }
 
-/** What went wrong once the deploy had begun, and not before. */
+/** Returns the problems that appeared only after the deploy began. */
 export function suspectsOf(history: DrillHistory, timeline: Timeline): readonly Suspect[] {
   const all = isDeploy(timeline) ? troubleIn(history, timeline) : [];
   return all.filter(({ signature }) => !all.some((other) => other.signature === signature && !other.fault));
 }
 
-/** Whether this version alone shows that the mixture is expected to do better. */
+/**
+ * Whether the single-version run `alone` has the feature that the suspect reports as broken, so that a mixed cluster should have it too.
+ */
 function promises({ drill }: DrillHistory, alone: Timeline, { problem: { kind, subject, module }, signature }: Suspect): boolean {
   if (kind === 'change-unheard') {
     const tries = alone.events.flatMap((event) => (event.type === 'spread' && signature === spreadKey(drill, event) ? [event] : []));
     return tries.filter(({ unseen }) => unseen.length === 0).length > 0.75 * tries.length;
   }
   if (!['no-holder', 'no-leader', 'runs-nowhere', 'name-unknown', 'views-differ'].includes(kind)) return true;
-  // A process or a group may be new, or may have been removed.
+  // The process or group must exist in this version: the deploy may have added or removed it.
   const looks = alone.events.flatMap((event) => (event.type === 'look' ? Object.values(event.changed) : []));
   return looks.some(
     ({ names, views, processes }) =>
@@ -150,7 +155,7 @@ export function mixtureOf(history: DrillHistory, timeline: Timeline): Mixture {
   const hasBroken = (each: Timeline) => [...stateOf(each).nodes.values()].some(isBroken);
   const known = new Set(alone.flatMap((each) => troubleIn(history, each)).map(({ signature }) => signature));
   const isCompared = alone.filter(hasEnded).length === 2;
-  // What `observe` returns may have another shape in the new version.
+  // The result of `observe` may have a different shape in the new version.
   const isReshaped = new Set(alone.map((each) => JSON.stringify(stateOf(each).expected))).size > 1;
   const isUntold = ({ problem: { kind } }: Suspect) => isReshaped && (kind === 'state-lost' || kind === 'state-differs');
   const unexplained = suspects.filter((each) => !known.has(each.signature) && alone.every((control) => promises(history, control, each)));

@@ -1,4 +1,4 @@
-/** Who has held each cluster-wide name in a cluster, and how those processes exited. */
+/** Tracks which processes have held each cluster-wide name, and how they exited. */
 import type { Holder, Label, Pid, Process } from '../../history/drill';
 import type { ClusterState, NameRecord } from './cluster-state';
 
@@ -22,7 +22,7 @@ export function noteNames(state: ClusterState, held: ReadonlyMap<string, readonl
   }
   for (const [key, record] of state.names)
     if (record.heldSince.size > 0 && !held.has(key) && !isUnseen(state, record)) record.heldSince = new Map();
-  // While nodes join, a conflict takes names away as well.
+  // Infer no voluntary release after a fault, or while nodes join, when name conflicts also remove names.
   if (state.fault || (state.nodes.size > 1 && state.judgedAt.length === 0)) return;
 
   for (const [key, record] of state.names) {
@@ -39,7 +39,7 @@ function noteState({ at, judgedAt }: ClusterState, { samples }: NameRecord, pid:
   samples.push({ at, pid, module, fields });
 }
 
-/** A node that misses a look says nothing about its holders. */
+/** Whether a holder's node missed the last look, so that the holder's state is unknown. */
 function isUnseen({ looks }: ClusterState, { last }: NameRecord): boolean {
   return last.some((pid) => !looks.has(pid.split('/', 1)[0] ?? ''));
 }
@@ -64,7 +64,9 @@ function copyExit(state: ClusterState, record: NameRecord, pid: Pid): void {
   if (exit) record.exits.set(pid, { ...exit, finished: !exit.forced && isVoluntary(record, exit.reason) });
 }
 
-/** A distributed supervisor moves or drops a child with `:shutdown`, so there that reason does not show that the work is done. */
+/**
+ * Whether the exit reason means that the process finished its work. Distributed supervisors also use `:shutdown` to move or drop a child.
+ */
 function isVoluntary({ registry }: NameRecord, reason: string): boolean {
   if (reason === ':normal') return true;
   if (reason === ':shutdown') return registry === 'global' || registry === 'syn';

@@ -1,4 +1,4 @@
-/** Each cluster-wide name has one live holder, which every node knows, and no former holder runs on without it. */
+/** Checks that each cluster-wide name has one live holder known to every node, and that no former holder keeps running unregistered. */
 import type { Holder, Label, Look, Pid, Process } from '../../history/drill';
 import type { Place } from '../../history/place';
 import { isFromSetup, isFromWorkload, modulesOf } from './baseline';
@@ -17,7 +17,7 @@ export const names: LookOracle = (moment) => {
   const expected = state.versions.size > 0 ? [] : baseline.permanent;
 
   return [...new Map([...expected, ...state.names])].flatMap(([key, record]): readonly Problem[] => {
-    // Such a name ends with the process that it is made of.
+    // A name that contains a pid, reference or port is expected to disappear with it.
     if (/#(?:PID|Reference|Port)</.test(record.name) || isUnread(state, record)) return [];
     const holders = held.get(key) ?? [];
     const problem = (kind: Problem['kind'], nodes: readonly string[], detail: string, identity = ''): Problem => ({
@@ -46,7 +46,7 @@ export const names: LookOracle = (moment) => {
         },
       ];
     }
-    // Nodes answer at different moments, so one look can catch a name as it comes or goes. Two looks in a row cannot.
+    // Also consult the previous look: nodes answer at different moments, so a single look can catch a name mid-registration or mid-removal.
     const saw = (label: Label, pid: Pid) => {
       const earlier = state.earlierLooks.get(label);
       return earlier && holdersIn(earlier).get(key) === pid;
@@ -100,14 +100,14 @@ export function subjectOf({ registry, name }: Pick<Holder, 'registry' | 'name'>)
   return isRole({ registry }) ? `the leader of ${name}` : name;
 }
 
-/** Registries are read from their tables. A role has to be asked for, which can fail. */
+/** Whether some node failed to report this role or Oban leader. Those need a call, whereas registries are read from their tables. */
 function isUnread(state: ClusterState, { registry, name }: NameRecord): boolean {
   if (registry !== 'role' && registry !== 'oban') return false;
   const word = registry === 'role' ? name : 'Oban';
   return [...state.looks.values()].some(({ unread }) => unread.some((what) => what.includes(word)));
 }
 
-/** A `:ra` cluster that has never spanned nodes is each node's own. */
+/** Whether this is a `:ra` cluster that never spanned nodes, so that each node has its own. */
 function isLocal({ baseline }: Moment, { registry, name }: NameRecord): boolean {
   return registry === 'ra' && !baseline.sharedViews.has(`ra ${name}`);
 }
@@ -126,7 +126,7 @@ function needOf({ history, baseline, state }: Moment, key: string, record: NameR
 
   if (!record.isLasting || !hasMajority || isFromWorkload(state, record) || record.last.some((pid) => record.exits.get(pid)?.finished))
     return 'none';
-  // Only the processes of the first calls are asked for again.
+  // After a fault, the drill restarts only the processes of its initial calls, so later ones may stay gone.
   if (!fromSetup && history.drill.calls?.length && record.firstSeenAt > (state.setupAt ?? Infinity)) return 'none';
   if (!fromSetup && modules.some((module) => baseline.transientModules.has(module))) return 'none';
   if (!fromSetup && !state.judgedAt.some((at) => at >= record.firstSeenAt)) return 'none';
@@ -146,7 +146,7 @@ export function belongsToNode(name: string): boolean {
 
 function isTwin({ baseline }: Moment, key: string, { registry, isLasting }: NameRecord, process: Process | undefined): boolean {
   if (!process || !isLasting || baseline.transientNames.has(key)) return false;
-  // Without a sound cluster to compare with, a process that lost an election by name may be a standby.
+  // Without a healthy baseline cluster, a process that lost the race for the name may be a standby, except with Horde.
   return baseline.standbyModules ? !baseline.standbyModules.has(process.module) : registry === 'horde';
 }
 
@@ -158,14 +158,14 @@ function fateOf(state: ClusterState, key: string): string {
   return exit ? `; its process on node ${nodeOf(pid)} exited with ${exit.reason}` : `; it was on node ${nodeOf(pid)}`;
 }
 
-/** The holder's module, or a module of the user's that the name mentions, as in `{Highlander, Shop.Billing}`. */
+/** Returns the location of the holder's module, or of a user module that the name mentions, as in `{Highlander, Shop.Billing}`. */
 export function placeOf({ history, baseline, state }: Moment, record: NameRecord): Place | undefined {
   if (record.registry === 'role') {
     const invariant = history.drill.invariants.find(({ name }) => name === record.name);
     return invariant?.target ?? invariant?.place;
   }
   const places = [...record.holders.values()].flatMap((process) => process?.place ?? []);
-  // A module that neither starts nor names a process has only its first line.
+  // Line 1 is a fallback for modules that neither start nor register a process, so prefer any other.
   const own = places.find(({ line }) => line > 1);
   if (own) return own;
   const words: readonly string[] = record.name.match(/[A-Z][\w.]*/g) ?? [];

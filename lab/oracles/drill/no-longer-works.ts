@@ -1,4 +1,6 @@
-/** A call that worked before the first fault works again once the cluster has recovered. Only raises and exits fail; of a call that hangs, nothing is concluded. */
+/**
+ * Checks that calls which worked before the first fault work again after recovery. Raises and exits fail; a hanging call is inconclusive.
+ */
 import type { DrillEvent, DrillHistory, Label, Timeline } from '../../history/drill';
 import type { CallOutcome, CallOutline } from '../../history/traffic';
 import type { ClusterState } from './cluster-state';
@@ -9,13 +11,13 @@ import { byAnswer, calledIn, errorKey } from './text';
 interface Sound {
   readonly state: ClusterState;
   readonly worked: Set<number>;
-  /** By call and `errorKey`. */
+  /** The errors seen, as `failureKey` strings. */
   readonly errors: Set<string>;
 }
 
 export const failureKey = ({ call, error = '' }: CallOutcome): string => `${call} ${errorKey(error)}`;
 
-/** What the calls did until the first fault that came after them. */
+/** Collects the call outcomes up to the first fault after the setup. */
 const soundOf = incremental<Sound>(
   () => ({ state: emptyState(), worked: new Set(), errors: new Set() }),
   ({ state, worked, errors }: Sound, event: DrillEvent) => {
@@ -30,18 +32,18 @@ export function workingCalls({ clusters }: DrillHistory): ReadonlySet<number> {
   return new Set(clusters.flatMap((timeline) => [...soundOf(timeline).worked]));
 }
 
-/** Whether this error also occurs without a fault. One node on which the call never works lacks a quorum, and shows nothing. */
+/** Whether this error also occurs without a fault. The control is ignored if the call never works there, as it then lacks a quorum. */
 export function isUsual({ control, clusters }: DrillHistory, outcome: CallOutcome): boolean {
   const timelines = soundOf(control).worked.has(outcome.call) ? [control, ...clusters] : clusters;
   return timelines.some((timeline) => soundOf(timeline).errors.has(failureKey(outcome)));
 }
 
-/** A start or a removal is made once for a key, so its failure cannot be seen to last. */
+/** Whether the drill repeats the call. Starts and removals run once per key, so their failures cannot be shown to persist. */
 export const isRepeated = (call: CallOutline | undefined): boolean => call?.role === 'change' || call?.role === 'read';
 
 type Failing = CallOutcome & { readonly node: Label };
 
-/** Without a majority of the nodes, a call may fail by design. */
+/** Returns the calls that used to work and now fail. Empty without a running majority, when calls may fail by design. */
 function failingIn(history: DrillHistory, state: ClusterState): readonly Failing[] {
   if (upNodes(state).length * 2 <= history.drill.nodes) return [];
   const worked = workingCalls(history);

@@ -1,4 +1,4 @@
-/** What `observe` returns is the same on every node, and still what it was after the setup. */
+/** Checks that `observe` returns the same value on every node, and still the value from after the setup. */
 import { counted } from '../../../core/text/words';
 import type { Elements, Label, Observation, ObservedValue } from '../../history/drill';
 import type { Place } from '../../history/place';
@@ -13,15 +13,15 @@ export function observations(state: ClusterState): readonly (readonly [Label, Ob
   return [...state.looks].flatMap(([label, { observed }]) => (observed ? [[label, observed] as const] : []));
 }
 
-/** The user's function that an expression calls, or else the drill in its file. */
+/** Returns the location of the user function that one of these expressions calls, or else that of the drill. */
 export function targetOf({ history: { drill } }: Pick<Moment, 'history'>, ...names: readonly ('observe' | 'write')[]): Place | undefined {
   return names.map((name) => drill.expressions[name]?.target).find(Boolean) ?? drill.place;
 }
 
 /**
- * Where the process starts that holds the state: one with a cluster-wide name that has moved or restarted. Nothing says which process
- * `observe` reads, so one that it names, or in the file that it calls, comes first. Any other counts only if no other has moved, and
- * if the nodes agree, as they do when they all ask one process.
+ * Guesses the source location of the process that holds the observed state, among named processes that moved or restarted. Prefers one that
+ * `observe` names, or that is in the file it calls. Otherwise accepts the only moved one, though if `observe` calls a user function, only
+ * when the nodes agree, as they would when all ask one process.
  */
 function movedProcess({ history: { drill }, state }: Moment, nodesAgree: boolean): Place | undefined {
   const { observe, setup } = drill.expressions;
@@ -37,7 +37,9 @@ function movedProcess({ history: { drill }, state }: Moment, nodesAgree: boolean
   return only(moved.filter(({ name }) => observe.text.includes(name))) ?? inFileOf(setup?.target) ?? only(moved);
 }
 
-/** Whether the value must stay as it is. Without a setup it may be a leader's name; the name of a node changes at a takeover. */
+/**
+ * Whether the observed value must survive faults unchanged. Not without a setup or if it names a node, since a takeover may then change it.
+ */
 export function mustSurvive({ history, baseline }: Pick<Moment, 'history' | 'baseline'>, expected: Observation | undefined): boolean {
   if (!expected || !('text' in expected) || !history.drill.expressions.setup || baseline.observationDrifts) return false;
   return !belongsToNode(expected.text);
@@ -88,7 +90,7 @@ export const observed: LookOracle = (moment) => {
   return problem('state-differs', [...state.looks.keys()], asDifference ? differenceOf(values, details) : details);
 };
 
-/** A longer value is shown as a difference. */
+/** Values longer than this are shown as a diff. */
 const longestWhole = 80;
 
 function elementsText({ count, some }: Elements): string {

@@ -1,4 +1,4 @@
-/** What of all that a drill watched is the user's own. A dependency's mailbox or group says nothing about their code. */
+/** Decides which watched names and views belong to the user's code. Those of dependencies prove nothing about it. */
 import type { DrillHistory, Invariant, Look, Process, View } from '../../history/drill';
 import type { Baseline } from './baseline';
 import type { NameRecord } from './cluster-state';
@@ -15,7 +15,7 @@ const isOwn = (process: Process | undefined): boolean => process?.place !== unde
 export const reachesOwnCode = (expression: Pick<Invariant, 'target' | 'own'> | undefined): boolean =>
   expression?.target !== undefined || expression?.own === true;
 
-/** A presence is its topic and key, then its process. */
+/** Extracts the pid from a view member. A presence has the form `topic key pid`. */
 const pidOf = (member: string): string => member.slice(member.lastIndexOf(' ') + 1);
 
 export function ownCodeOf({ landmarks }: DrillHistory, baseline: Baseline, looks: readonly Look[]): OwnCode {
@@ -26,7 +26,7 @@ export function ownCodeOf({ landmarks }: DrillHistory, baseline: Baseline, looks
   const checked = new Set([...baseline.singletons.keys(), ...[...pids].map((pid) => processes.get(pid)?.module)]);
   return {
     isName: ({ registry, holders }) => (registry === 'ra' ? landmarks.ra !== undefined : [...holders.values()].some(isOwn)),
-    // Horde's members agree whether or not a process of the user's runs on them. A store that the user sets up holds their data.
+    // Mnesia and `:ra` count if the user sets them up. Other views need a user process as a member: Horde's nodes agree even without one.
     isView: ({ kind, members }) =>
       kind === 'mnesia' || kind === 'ra' ? landmarks[kind] !== undefined : members.some((member) => processes.has(pidOf(member))),
     otherModules: [...new Set([...processes.values()].map(({ module }) => module))].filter((module) => !checked.has(module)).sort(),

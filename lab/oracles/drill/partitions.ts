@@ -25,13 +25,13 @@ export interface Partition {
   /** When the first side noticed, and when the last one did. */
   firstNoticedAt: number;
   lastNoticedAt: number;
-  /** The side that noticed last. */
+  /** The nodes of the side that noticed last. */
   unaware: readonly Label[];
   readonly snapshots: Snapshot[];
   readonly writes: EventOf<'write'>[];
 }
 
-/** Nodes that boot apart have no partition. The time of something that never happened is `Infinity`. */
+/** Returns the partitions after the cluster formed, so booting apart is not one. Times of events that never happened are `Infinity`. */
 export function partitionsOf(timeline: Timeline): readonly Partition[] {
   const partitions: Partition[] = [];
   let current: Partition | undefined;

@@ -1,4 +1,4 @@
-/** What the oracles of a drill are given, and what they return. Types only. */
+/** The input and output types of the drill oracles. */
 import type { DrillHistory, Label } from '../../history/drill';
 import type { Place } from '../../history/place';
 import type { Baseline } from './baseline';
@@ -44,7 +44,7 @@ export type ProblemKind =
 
 export interface Problem {
   readonly kind: ProblemKind;
-  /** The same at each look for as long as the same thing is wrong. */
+  /** Identifies the problem across looks. */
   readonly key: string;
   /** The name, module, view or invariant. */
   readonly subject: string;
@@ -54,18 +54,18 @@ export interface Problem {
   readonly nodes: readonly Label[];
   /** How many writes are concerned. */
   readonly count?: number;
-  /** For calls that fail: their values, when the first began, and when the last ended. */
+  /** For an outage: the values of the failed writes. `since` is when the first began, and `until` when the last ended. */
   readonly writes?: readonly number[];
   readonly since?: number;
   readonly until?: number;
-  /** The nodes that a value names although they are gone. For lost writes, the nodes that are down and may have them on disk. */
+  /** For `dead-node`, the dead nodes that the value mentions. For lost writes, the stopped nodes that may have them on disk. */
   readonly dead?: readonly Label[];
-  /** For an overlap that ended when the old holder noticed the cut: its node. */
+  /** The old holder's node, if an overlap ended as soon as that node noticed the cut. */
   readonly unaware?: readonly Label[];
   readonly details: readonly string[];
-  /** The process that held a lost name is still running. */
+  /** Whether the process that lost the name is still running. */
   readonly runsOn?: boolean;
-  /** It may be by design, so it is a warning. */
+  /** Whether the behaviour may be by design, which makes the failure a warning. */
   readonly doubtful?: boolean;
 }
 
@@ -75,5 +75,5 @@ export interface Moment {
   readonly state: ClusterState;
 }
 
-/** What is wrong at the last look of a connected cluster. It is a failure only if it lasts. */
+/** Returns the problems at the latest look of a connected cluster. They become failures only if they persist. */
 export type LookOracle = (moment: Moment) => readonly Problem[];

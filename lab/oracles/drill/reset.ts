@@ -1,4 +1,4 @@
-/** A cluster-wide process that the calls have changed is not back at its first state after a fault. */
+/** Detects a cluster-wide process whose state the calls had changed, and that is back at its initial state after a fault. */
 import { shortened } from '../../../core/text/words';
 import { type DrillEvent, type DrillHistory, removalStep, type Timeline } from '../../history/drill';
 import type { ProcessState } from '../../history/traffic';
@@ -7,17 +7,17 @@ import { belongsToNode, placeOf, subjectOf } from './names';
 import type { LookOracle, Problem } from './problem';
 import { applyEvent, emptyState, incremental, liveHolders, nodeOf, stateOf } from './state';
 
-/** Each set has `MODULE FIELD`, but for `watched`. */
+/** How state fields behave normally. Entries of `restless` and `cyclic` have the form `MODULE FIELD`. */
 interface Habits {
   readonly state: ClusterState;
-  /** The modules whose state was seen while no change was made. */
+  /** The modules whose state was sampled while the drill was idle. */
   readonly watched: Set<string>;
-  /** Timers and gauges: they changed in that time. */
+  /** Fields that changed while the drill was idle, such as timers and gauges. */
   readonly restless: Set<string>;
-  /** They returned to their first value in a process that did not restart. */
+  /** Fields that returned to their initial value without a process restart. */
   readonly cyclic: Set<string>;
   isQuiet: boolean;
-  /** The removals have begun, so what follows is no habit. */
+  /** Whether the `remove` calls have begun. Later events are ignored. */
   isOver: boolean;
 }
 
@@ -27,8 +27,8 @@ const differing = (one: ProcessState, other: ProcessState): readonly string[] =>
   [...new Set([...one, ...other].map(({ field }) => field))].filter((field) => digestOf(one, field) !== digestOf(other, field));
 
 /**
- * If a look missed the true first value, a successor starts at a value that the first process never showed, and later passes the first one that it
- * did. That is no cycle.
+ * Whether the field has cycled back to its first sampled value. Not if this process started at a value that the first one never showed: the
+ * looks then missed the true initial value, and the successor is merely passing through.
  */
 function hasCycled(samples: readonly Sample[], now: Sample, field: string): boolean {
   const valueIn = (sample: Sample | undefined) => digestOf(sample?.fields, field);
@@ -60,7 +60,10 @@ const habitsOf = incremental<Habits>(
   },
 );
 
-/** The fields that the calls have moved from their first value. The control is the only run that rests without a fault. */
+/**
+ * Returns the fields that the calls changed, excluding those that change by themselves in the control, the only run that idles without
+ * faults.
+ */
 function movedIn(history: DrillHistory, first: Sample, later: Sample): readonly string[] {
   const { watched, restless } = habitsOf(history.control);
   const moved = watched.has(first.module) ? differing(first.fields, later.fields) : [];
@@ -72,7 +75,7 @@ const timelinesOf = ({ control, clusters }: DrillHistory): readonly Timeline[] =
 const isCyclic = (history: DrillHistory, module: string, field: string): boolean =>
   timelinesOf(history).some((timeline) => habitsOf(timeline).cyclic.has(`${module} ${field}`));
 
-/** The names whose holders had something to lose, so that a reset would have shown. */
+/** Returns the names whose state the calls changed, so that a reset would have been detected. */
 export function namesWithState(history: DrillHistory): readonly string[] {
   const hasMoved = ({ samples: [first, ...later] }: NameRecord) =>
     first && later.some((sample) => movedIn(history, first, sample).some((field) => !isCyclic(history, first.module, field)));
@@ -91,13 +94,14 @@ export const reset: LookOracle = (moment) => {
     const [holder, rival] = liveHolders(state).get(key) ?? [];
     if (!first || !before || !now || now.pid === before.pid || holder?.pid !== now.pid || rival) return [];
     const exit = record.exits.get(before.pid);
-    // One that does not answer may be loading its state.
+    // A holder whose state could not be read may still be loading it.
     if (!record.holders.get(now.pid)?.state || exit?.finished || belongsToNode(record.name)) return [];
 
     const moved = movedIn(history, first, before);
     const isBack = (field: string) => digestOf(now.fields, field) === digestOf(first.fields, field);
     const lost = moved.filter((field) => isBack(field) && !isCyclic(history, now.module, field));
-    // A field that starts with a random value, such as a shuffled deck, is new again. Any other value was recovered.
+    // A randomly initialized field, such as a shuffled deck, resets to an unseen value. Any other non-initial value means the state was
+    // recovered.
     const isNew = (field: string) =>
       startsVary(history, now.module, field) && !past.some(({ fields }) => digestOf(fields, field) === digestOf(now.fields, field));
     if (lost.length === 0 || !moved.every((field) => isBack(field) || isNew(field))) return [];
@@ -123,7 +127,9 @@ export const reset: LookOracle = (moment) => {
   });
 };
 
-/** Whether two processes with the same name began with different values. Without such a pair, whether any two of the module did. */
+/**
+ * Whether the field's initial value varies between runs for the same name. If no name occurs twice, compares all of the module's processes.
+ */
 function startsVary(history: DrillHistory, module: string, field: string): boolean {
   const starts = timelinesOf(history).flatMap((timeline) =>
     [...stateOf(timeline).names].flatMap(

@@ -1,4 +1,4 @@
-/** A script's assertions hold, and it has checked something. */
+/** Checks that a script's assertions held, and that it checked anything at all. */
 import { counted } from '../../../core/text/words';
 import type { DrillHistory } from '../../history/drill';
 import type { ScriptCall, ScriptEnd } from '../../history/script';
@@ -16,7 +16,7 @@ export function scriptProblem({ drill }: DrillHistory, { outcome, place, text, d
   return unknown('the steps checked nothing. Add an `assert`, a `wait_until` or an invariant.');
 }
 
-/** `['3 assertions']`, or nothing. Assertions say something about the application only if the script has asked a node. */
+/** Returns e.g. `['3 assertions']`, or `[]`. Assertions count only if the script called a node. */
 export function checkedByScript({ clusters }: DrillHistory): readonly string[] {
   const counts = clusters
     .filter(({ events }) => events.some(({ type }) => type === 'script-call'))
@@ -37,7 +37,7 @@ export function hasMajority({ drill }: DrillHistory, state: ClusterState): boole
   return sides.some((side) => side.filter((label) => up.includes(label)).length * 2 > drill.nodes);
 }
 
-/** A role that nobody takes over never has two holders, so a pass has to say it. `largerSideNotes` does that for a cut. */
+/** Notes the roles left without a holder, since they satisfy `at_most_one` trivially. `largerSideNotes` covers the same during a cut. */
 export function vacancyNotes({ history, state }: Moment): readonly string[] {
   if (state.links.state !== 'open' || !allAnswered(state) || !hasMajority(history, state)) return [];
   return [...state.names]
@@ -47,5 +47,5 @@ export function vacancyNotes({ history, state }: Moment): readonly string[] {
 
 const verbs: Readonly<Record<ScriptCall['outcome'], string>> = { returned: 'returns', raised: 'fails:', unanswered: 'does not return:' };
 
-/** `returns :ok` */
+/** Describes a script call's outcome, e.g. `returns :ok`. */
 export const outcomeText = ({ outcome, answer }: Pick<ScriptCall, 'outcome' | 'answer'>): string => `${verbs[outcome]} ${answer}`;

@@ -1,4 +1,4 @@
-/** A process without a name that runs once on one node, and once in a sound cluster, still runs once. */
+/** Checks that each unregistered singleton of the baseline still runs on exactly one node. */
 import type { LookOracle, Problem } from './problem';
 import { liveProcesses, nodeOf } from './state';
 import { nodesText } from './text';

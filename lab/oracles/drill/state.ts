@@ -118,7 +118,7 @@ function applyLook(state: ClusterState, { since, answered, changed }: EventOf<'l
   noteNames(state, liveHolders(state), liveProcesses(state));
 }
 
-/** Yields each event with the state after it. The state is one object that changes. */
+/** Yields each event with the state after it. The same state object is mutated throughout. */
 export function* replay({ events }: Timeline): Generator<readonly [DrillEvent, ClusterState]> {
   const state = emptyState();
   for (const event of events) {
@@ -141,7 +141,7 @@ export function incremental<T>(create: () => T, step: (folded: T, event: DrillEv
   };
 }
 
-/** The state after the timeline's last event. It changes at the next call if the timeline has grown. */
+/** Returns the state after the last event. The object is cached, and a later call mutates it if the timeline has grown. */
 export const stateOf = incremental(emptyState, applyEvent);
 
 /** The nodes that run the application, sorted. */
@@ -149,7 +149,7 @@ export function upNodes(state: ClusterState): readonly Label[] {
   return [...state.nodes].flatMap(([label, now]) => (now === 'up' && label !== consoleLabel ? [label] : [])).sort();
 }
 
-/** Whether every node that is up answered the last look, so that what no node lists does not exist. */
+/** Whether every running node answered the last look. Only then does absence from all looks prove that something is gone. */
 export function allAnswered(state: ClusterState): boolean {
   return state.looks.size > 0 && state.looks.size === upNodes(state).length;
 }
@@ -162,7 +162,7 @@ export function nameKey({ registry, name }: Pick<Holder, 'registry' | 'name'>): 
   return `${registry} ${name}`;
 }
 
-/** Whether a node lists such a name only while it holds it, as a leader does. */
+/** Whether this is a role or leadership, which only its holder's node lists, rather than a registered name. */
 export function isRole({ registry }: Pick<Holder, 'registry'>): boolean {
   return registry === 'role' || registry === 'oban' || registry === 'ra';
 }
@@ -173,7 +173,7 @@ interface Live {
   readonly holders: ReadonlyMap<string, readonly Holder[]>;
 }
 
-/** Most looks equal the one before, and a cluster may have thousands of names. */
+/** Caches the live processes and holders, since most looks are unchanged and a cluster may have thousands of names. */
 const lastLive = new WeakMap<ClusterState, Live>();
 
 function liveOf(state: ClusterState): Live {

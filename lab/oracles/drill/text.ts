@@ -1,4 +1,4 @@
-/** Small pieces of the oracles' sentences. */
+/** Text helpers for the oracles' messages. */
 
 import { enumerated } from '../../../core/text/words';
 import type { Label } from '../../history/drill';
@@ -23,7 +23,7 @@ export function byAnswer(answers: Iterable<readonly [Label, string]>): readonly 
 /** Whether an expression raised, exited or timed out. Any other answer is a value that it returned. */
 export const isRaised = (answer: string): boolean => /^(?:\(|no answer within|it did not return)/.test(answer);
 
-/** The same for errors that differ only in their numbers, strings and nodes. */
+/** Normalizes an error, so that errors differing only in numbers, strings and node names get the same key. */
 export function errorKey(answer = ''): string {
   const shape = answer.replace(/:?"(?:[^"\\]|\\.)*"?|:[\w-]+@[\w.-]+|-?\d+/g, '_').replace(/_(?:, _)+/g, '_');
   return answer.endsWith('…') ? shape.slice(0, 60) : shape;
@@ -32,5 +32,5 @@ export function errorKey(answer = ''): string {
 /** `Shop.add` for `Shop.add(key, i)`. */
 export const calledIn = (text: string): string => /^[:A-Z][\w.]*[?!]?(?=\()/.exec(text)?.[0] ?? text;
 
-/** Whether a call differs from key to key. */
+/** Whether the call's source depends on the key, through `key` or `started`. */
 export const takesKey = (text: string): boolean => /\b(?:key|started)\b/.test(text);

@@ -1,4 +1,4 @@
-/** The nodes are all connected, and agree on each group, membership and on Mnesia's running nodes. */
+/** Checks that all nodes are connected, and agree on each group, membership and Mnesia's running nodes. */
 import type { Label, View } from '../../history/drill';
 import { viewKey } from './baseline';
 import type { LookOracle, Moment, Problem } from './problem';
@@ -15,7 +15,7 @@ export const mesh: LookOracle = ({ state }) => {
   return [{ kind: 'no-mesh', key: 'no-mesh', subject: 'the cluster', nodes: missing.map(([label]) => label), details }];
 };
 
-/** Enough to find one that stays disputed in a group whose members come and go. */
+/** How many disputed members are tracked per view: enough to find a persistent disagreement in a group with changing members. */
 const mostDisputed = 20;
 
 export const views: LookOracle = (moment) => {
@@ -32,10 +32,10 @@ export const views: LookOracle = (moment) => {
 
 function disputes({ history, baseline, state }: Moment, view: View, listed: ReadonlyMap<Label, readonly string[]>): readonly Problem[] {
   const { kind } = view;
-  // A Mnesia or a `:ra` cluster that has never spanned nodes is each node's own.
+  // A Mnesia, `:ra` or Horde cluster that never spanned nodes is local to each node.
   if ((kind === 'mnesia' || kind === 'ra' || kind === 'horde') && !baseline.sharedViews.has(viewKey(view))) return [];
-  // A node lists no empty group, and no Mnesia that has stopped. The other views exist only where their server runs.
-  // A node without the `:ra` server that each node of a sound cluster has is outside that cluster.
+  // Treat a missing `:pg` group or Mnesia as empty, since nodes omit those when empty or stopped. Likewise a `:ra` server that every
+  // healthy node runs: its node has left that cluster. Other views exist only where their server runs.
   const isExpected = kind === 'ra' && baseline.viewsOnEachNode.has(viewKey(view));
   const answers = [...state.looks].flatMap(([label, { unread }]): (readonly [Label, readonly string[]])[] => {
     const members = listed.get(label) ?? (kind === 'pg' || kind === 'mnesia' || (isExpected && unread.length === 0) ? [] : undefined);

@@ -1,6 +1,6 @@
 /**
- * The set checker: each node has every acknowledged write once. A write that was not acknowledged, or was still under way when the read
- * began, may be there or not, but never twice.
+ * Checks that each node has every acknowledged write exactly once. A write that was unacknowledged, or still in flight when the read began,
+ * may be present or absent, but never duplicated.
  */
 import type { Label } from '../../history/drill';
 import type { ClusterState } from './cluster-state';
@@ -13,9 +13,9 @@ export interface WriteCheck {
   readonly found: readonly number[];
   /** Acknowledged, and on no node. */
   readonly lost: readonly number[];
-  /** Acknowledged, and on other nodes but not on this one. */
+  /** For each node, the acknowledged writes that it lacks and another node has. */
   readonly missing: ReadonlyMap<Label, readonly number[]>;
-  /** Not acknowledged, and on other nodes but not on this one. */
+  /** For each node, the unacknowledged writes that it lacks and another node has. */
   readonly disputed: ReadonlyMap<Label, readonly number[]>;
   readonly duplicated: ReadonlyMap<Label, readonly number[]>;
 }
@@ -38,7 +38,7 @@ export function checkWrites(state: ClusterState): WriteCheck | undefined {
   const found = acknowledged.filter(isStored);
   return {
     found,
-    // A node that could not be read may have them.
+    // Report no loss if a node could not be read, since it may have the writes.
     lost: reads.length < state.looks.size ? [] : acknowledged.filter((value) => !isStored(value)),
     missing: perNode(found, (count) => count === 0),
     disputed: perNode(valuesOf('indeterminate').filter(isStored), (count) => count === 0),

@@ -1,8 +1,8 @@
-/** How the rows of one outcome differ from those of another, as data. */
+/** Computes a structured diff between the rows of two outcomes. */
 import type { History, Rows, Run } from '../../history/race';
 import { type Row, rowText, type Tables, withoutIgnored } from './outcome';
 
-/** The table has another number of rows. */
+/** A table whose row count differs from the expected one. */
 export interface CountChange {
   readonly table: string;
   readonly column?: undefined;
@@ -11,7 +11,7 @@ export interface CountChange {
   readonly columns: readonly string[];
 }
 
-/** A row has another value in a column. */
+/** A column value that differs from the expected one. */
 export interface ValueChange {
   readonly table: string;
   readonly column: string;
@@ -23,7 +23,7 @@ export interface ValueChange {
 
 export type Change = CountChange | ValueChange;
 
-/** Beyond this, rows without a common key are paired in their order. */
+/** With more unmatched rows than this, rows are paired by position instead of by similarity. */
 const mostCompared = 200;
 
 /** `keys` has the primary key of each table where it is one column. */
@@ -42,25 +42,25 @@ export function changesOf(actual: Tables, expected: Tables, keys: Readonly<Recor
   });
 }
 
-/** The rows as they are, without masks. */
+/** Returns the rows without masking ids or times. Ignored tables and columns are removed. */
 function plainTables(all: Rows, history: History): Tables {
   const withNulls = (row: Rows[string][number]) =>
     Object.fromEntries(Object.entries(row).map(([column, value]) => [column, value ?? 'NULL']));
   return Object.fromEntries(Object.entries(withoutIgnored(all, history)).map(([table, list]) => [table, list.map(withNulls)]));
 }
 
-/** What a run changed, with the values as they are: `wanted` is the value before. */
+/** Returns the run's changes to the rows, unmasked. `wanted` is the value before the run. */
 export function writtenIn({ rows, before }: Run, history: History): readonly Change[] {
   return changesOf(plainTables(rows, history), plainTables(before, history), history.keys);
 }
 
-/** A row that a run changed or deleted, with the values as they are. */
+/** A row that a run updated or deleted, with unmasked values. */
 export interface Touched {
   readonly table: string;
   readonly key: string | undefined;
   readonly before: Row;
   readonly after: Row | undefined;
-  /** Those that differ. */
+  /** The columns whose values changed. */
   readonly columns: readonly string[];
 }
 
@@ -80,7 +80,7 @@ export function touchedIn(run: Run, history: History): readonly Touched[] {
 
 export const isValueChange = (change: Change): change is ValueChange => change.column !== undefined;
 
-/** The table that a value refers to, if it is the name of a row. */
+/** Returns the table of a row placeholder such as `<users 1a2b3c4d>`, or undefined for any other value. */
 export const referencedTable = (value: string): string | undefined => /^<(\S+) [0-9a-f]{8}>$/.exec(value)?.[1];
 
 export const isNumber = (value: string): boolean => /^-?\d+(?:\.\d+)?$/.test(value);
@@ -95,7 +95,7 @@ export function surplus<T>(mine: readonly T[], theirs: readonly T[], nameOf: (it
   });
 }
 
-/** Rows with one key belong together. The rest are paired by likeness, unless one side has more of them. */
+/** Pairs rows by primary key, then the rest by similarity if both sides have equally many left. */
 function paired(mine: readonly Row[], theirs: readonly Row[], key: string): readonly (readonly [Row, Row])[] {
   const byKey = new Map<string | undefined, Row[]>();
   for (const row of theirs) if (!byKey.get(row[key])?.push(row)) byKey.set(row[key], [row]);

@@ -1,4 +1,4 @@
-/** How an outcome differs from an expected one: a line for each difference, without secrets. */
+/** Describes how an outcome differs from the expected one, one line per difference, with secrets masked. */
 
 import { counted } from '../../../core/text/words';
 import { effectKindOf } from '../../history/effects';
@@ -51,7 +51,7 @@ export function differences(comparison: Comparison, where: string): readonly str
   ];
 }
 
-/** Answers differ in their tags, so a long one can do without the fields of its struct. */
+/** Elides the struct fields of a long result, since only its tag is compared. */
 function brief(answer: string): string {
   const struct = answer.length > longestValue && /%[\w.]*\{/.exec(answer);
   if (!struct) return answer;
@@ -71,7 +71,10 @@ const closers = (opening: string): string =>
     '',
   );
 
-/** The name of a new row follows from its content, so a changed reference to it repeats what another change says. */
+/**
+ * Drops changed row references unless nothing else changed. A new row's placeholder is a hash of its content, so they only repeat another
+ * change.
+ */
 export function tellingChanges(changes: readonly Change[]): readonly Change[] {
   const telling = changes.filter((change) => !(isValueChange(change) && referencedTable(change.got) && referencedTable(change.wanted)));
   return telling.length > 0 ? telling : changes;
@@ -87,7 +90,7 @@ export function shownValue(table: string, column: string, value: string, hide: C
   return isSecretColumn(table, column) && isTelling(value) ? hidden : hide(value) || '""';
 }
 
-/** ` (where name is tea)`, if the table has other rows and a column tells this one from them. */
+/** Returns e.g. ` (where name is tea)` if the table has other rows and some column identifies this one. */
 function rowName({ table, row }: ValueChange, { actual, changes, hide }: Comparison): string {
   const others = (actual.tables[table] ?? []).filter((other) => other !== row);
   const isChanged = (column: string) => changes.some((change) => change.table === table && change.column === column);
@@ -105,7 +108,7 @@ function rowName({ table, row }: ValueChange, { actual, changes, hide }: Compari
 
 type Part = readonly [path: string, got: string, wanted: string];
 
-/** The two values; of long JSON documents, only the members that differ. */
+/** Returns the actual and expected values to show. For long JSON documents, returns only the members that differ. */
 function partsOf({ table, column, got, wanted }: ValueChange, hide: Comparison['hide']): readonly Part[] {
   const isLong = Math.max(got.length, wanted.length) > longestValue && !isSecretColumn(table, column);
   const parts = isLong ? jsonParts(parsed(got), parsed(wanted), '', hide) : [];
@@ -139,7 +142,7 @@ function jsonParts(got: unknown, wanted: unknown, path: string, hide: Comparison
   return path === '' ? [] : [[path, hide(textOf(got)), hide(textOf(wanted))]];
 }
 
-/** Two texts; long ones without the beginning and the end that they share. */
+/** Trims the common prefix and suffix from two long texts, keeping a little context. */
 export function differingParts(got: string, wanted: string): readonly [string, string] {
   const shortest = Math.min(got.length, wanted.length);
   let [head, tail] = [0, 0];

@@ -1,13 +1,13 @@
-/** Which steps of a call outlive its process, and after which of them it is killed. */
+/** Finds the steps of a call whose effects survive a crash, and chooses the points at which to kill the call. */
 import { effectKindOf } from '../../history/effects';
 import type { Step } from '../../history/race';
 
 /** A commit, a write outside a transaction, a mail or a call of a provider. */
 export interface Durable {
   readonly step: Step;
-  /** What it makes last: the statements of a transaction that changed rows, or the step itself. */
+  /** The writes that the step makes permanent: a transaction's row-changing statements, or the step itself. */
   readonly writes: readonly Step[];
-  /** An effect while a transaction has written and not committed. */
+  /** Whether this is a mail or provider call made while a transaction has uncommitted writes. */
   readonly isBeforeCommit: boolean;
 }
 
@@ -26,7 +26,7 @@ export function durableSteps(steps: readonly Step[]): readonly Durable[] {
   });
 }
 
-/** `table` is as in `Run.rows`, where it may start with its database. */
+/** Whether the step involves `table`, by reading or writing. `table` is a key of `Run.rows`, so it may have a database prefix. */
 export function writesTo({ store, target, changed = [], tables = [] }: Step, table: string): boolean {
   if (store !== 'sql') return target === table;
   const names = changed.length > 0 ? changed : tables;
@@ -39,13 +39,13 @@ const mostPoints = 20;
 export interface CrashPoints {
   /** The numbers of steps after which to kill the call. */
   readonly points: readonly number[];
-  /** How many more there are. */
+  /** The number of possible crash points that were left out. */
   readonly omitted: number;
 }
 
 /**
- * After each durable step that another follows; in a loop, in its first two rounds and its last. The lock of a session would outlive the process
- * in its pool's connection, so there is no point while one may be held.
+ * Picks a crash point after each durable step except the last; in a loop, only in the first two iterations and the last. Skips points where
+ * a session lock may be held, since the pooled connection would keep it after the kill.
  */
 export function crashPoints(steps: readonly Step[]): CrashPoints {
   const all = durableSteps(steps)

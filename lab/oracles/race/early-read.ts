@@ -1,4 +1,4 @@
-/** Judges a process that a transaction sets to work, and that reads the transaction's tables before the commit. */
+/** Checks for a process that is triggered inside a transaction, and reads the transaction's tables before the commit. */
 import type { History, Run, Step } from '../../history/race';
 import { changesOf } from './changes';
 import { differences, differingParts } from './differences';
@@ -32,7 +32,7 @@ function reloadsIn(steps: readonly Step[]): readonly Reload[] {
   });
 }
 
-/** Whether a reload followed a commit at which another process of the call was ready to run. */
+/** Whether another process of the call read a table after a commit, and one could have been scheduled before that commit. */
 export function mayReadEarly(steps: readonly Step[]): boolean {
   return reloadsIn(steps).some(
     ({ commit, read }) =>
@@ -45,7 +45,7 @@ export function earlyReadOf({ steps }: Run): Reload | undefined {
   return reloadsIn(steps).find(({ write, read, commit }) => steps.slice(steps.indexOf(write), steps.indexOf(commit)).includes(read));
 }
 
-/** The words of a term, sorted: a log of events that only arrived in another order holds nothing stale. */
+/** Sorts the words of a term, so that an event log that merely has a different order is not reported as stale. */
 const contentOf = (text: string): string => (text.match(/[^\s,()[\]{}]+/g) ?? []).sort().join(' ');
 
 /** How the memory and the rows after `run` differ from those of the runs in `history`, in which the commit came first. */

@@ -1,4 +1,4 @@
-/** The worst difference of a state from those of the serial orders, in words. */
+/** Describes in words the most harmful difference between a run's state and those of the serial orders. */
 import { type Change, type CountChange, isValueChange, referencedTable, type ValueChange } from './changes';
 import { type Comparison, observedText, shownValue } from './differences';
 import { weights } from './harm';
@@ -7,12 +7,12 @@ import { outsideEffect } from './outside';
 import { hidden } from './secrets';
 
 export interface Evidence {
-  /** With each serial order, the nearest first. Their changes begin with the worst. */
+  /** One comparison per serial order, closest first. Each lists its worst change first. */
   readonly comparisons: readonly [Comparison, ...Comparison[]];
-  /** After no call and after each call alone, if those have run. */
+  /** The outcomes after no call and after each call alone, if those have run. */
   readonly alone: Readonly<Record<'' | 'a' | 'b', Outcome | undefined>>;
   readonly keys: Readonly<Record<string, string>>;
-  /** Of the worst change. */
+  /** The weight of the worst change. */
   readonly weight: number;
 }
 
@@ -43,7 +43,7 @@ function countEffect({ table, got, wanted }: CountChange, before: Tables, serial
   return `${rowsOf(got - earlier, table)} where ${serial} creates ${numeral(wanted - earlier)}`;
 }
 
-/** Both calls change a value when they run alone, and it ends as if one had. */
+/** Whether this is a lost update: each call alone changes the value, and the result equals that of just one of them. */
 function isLost(got: string, [none, a, b]: readonly (string | undefined)[]): boolean {
   return none !== undefined && a !== none && b !== none && (got === a || got === b);
 }

@@ -1,7 +1,7 @@
-/** How much a failure matters. */
+/** Scores how harmful a race failure is. */
 import type { History, Run } from '../../history/race';
 
-/** A failure weighs the sum of what it shows. Each outweighs all below it. */
+/** A failure's harm is the sum of the weights that apply. They are powers of two, so each outweighs all smaller ones combined. */
 export const weights = {
   answers: 1,
   raises: 2,
@@ -10,17 +10,17 @@ export const weights = {
   mail: 16,
   value: 32,
   bothSucceed: 64,
-  /** In a row that the calls create. */
+  /** A wrong number in a row that the calls create. */
   newNumber: 128,
   rows: 256,
   amount: 512,
-  /** Rows in a table that the calls check before they write. */
+  /** A wrong row count in a table that the calls check before writing. */
   limit: 1024,
   lostAmount: 2048,
   provider: 4096,
 } as const;
 
-/** The search goes on to longer schedules after such a failure. */
+/** Whether a failure is so minor that the search continues with longer schedules. */
 export const isHarmless = (harm: number): boolean => harm < weights.hangs;
 
 export const hasWrongAmount = (harm: number): boolean => (harm & (weights.newNumber | weights.amount | weights.lostAmount)) !== 0;
@@ -38,7 +38,7 @@ export function harmOf(
 
 const orderingColumn =
   /^(?:(?:\w+_)?(?:position|ordering|sort_order)|pos|order|rank|ordinal|index|sort(?:_(?:index|key|rank))?|order_index|(?:display|list|row|menu)_(?:order|index))$/;
-/** Here a position is something that one row alone may hold. */
+/** Matches names for which a position must be unique to one row, rather than just a display order. */
 const allotted = /seat|slot|queue|wait|ledger|journal|stream|booking|reservation/;
 
 /** Whether a column only says in which order rows are listed. */
@@ -56,7 +56,7 @@ export interface Tie {
 export function tiesOf({ runs, ignore }: History, run: Run): readonly Tie[] {
   const serial = runs.filter(({ nodes, order }) => nodes === run.nodes && order?.length === 2);
   return Object.entries(run.rows).flatMap(([table, list]) => {
-    // A row too many repeats its position as it does everything else.
+    // Skip tables with a wrong row count: a duplicate row repeats its position along with everything else.
     if (ignore.includes(table) || !serial.some(({ rows }) => rows[table]?.length === list.length)) return [];
     return Object.keys(list[0] ?? {}).flatMap((column) => {
       if (!isOrdering(table, column) || ignore.includes(`${table}.${column}`)) return [];

@@ -7,7 +7,7 @@ export interface LockLeak extends LeftLock {
   readonly waiter: Side | undefined;
 }
 
-/** A lock that nobody waits for may be meant to stay, unless its call tried to release it. */
+/** Returns a leaked lock if a call waits for it or its owner tried to release it. Any other lock may be held on purpose. */
 export function lockLeakOf({ leftLocks = [], steps, answers }: Run): LockLeak | undefined {
   const statementsOf = (side: Side) => steps.filter((step) => step.side === side && step.store === 'sql');
   const waiter = sides.find((side) => 'timeout' in (answers[side] ?? {}) && statementsOf(side).at(-1)?.label.endsWith('advisory lock'));

@@ -9,9 +9,9 @@ export type Tables = Readonly<Record<string, readonly Row[]>>;
 
 export interface Outcome {
   readonly answers: Readonly<Record<Side, string>>;
-  /** The answers without their details: `{:ok, _}`. */
+  /** The calls' results reduced to their tags, e.g. `{:ok, _}`. */
   readonly kinds: Readonly<Record<Side, string>>;
-  /** For each node. */
+  /** The result of `observe` on each node. */
   readonly observed: readonly string[];
   readonly tables: Tables;
   /** The rows after the setup. */
@@ -22,9 +22,9 @@ export interface Outcome {
 
 export interface Outcomes {
   of(run: Run): Outcome;
-  /** Where two runs of one order differ, such as `users.hashed_password`. These values are not compared. */
+  /** The paths whose values differ between two runs of the same order, such as `users.hashed_password`. They are not compared. */
   readonly masked: readonly string[];
-  /** Whether runs of one order agree once those are masked. */
+  /** Whether runs of the same order agree once the `masked` paths are ignored. */
   readonly isStable: boolean;
 }
 
@@ -77,7 +77,7 @@ function differingPaths(history: History, x: Run, y: Run): readonly string[] {
   });
 }
 
-/** Sees each number and string with its path, and returns what stands for it. Atoms are never masked. */
+/** Called for each number and string with its path, and returns the replacement text. Not called for atoms. */
 type Leaf = (path: string, text: string) => string;
 
 function outcomeOf(history: History, run: Run, leaf: Leaf, namesRows: boolean): Outcome {
@@ -90,7 +90,8 @@ function outcomeOf(history: History, run: Run, leaf: Leaf, namesRows: boolean): 
       Object.entries(row).map(([column, value]) => [column, value === null ? 'NULL' : scalar(`${table}.${column}`, value)]),
     );
 
-  // A row is named by its content, as it was after the setup, and a reference by its row. The second round sees through one reference.
+  // Replace each id with a hash of its row's content (as of the setup, for existing rows). The second round makes the hash cover referenced
+  // rows, one level deep.
   for (const all of namesRows ? [before, rows] : []) {
     const unnamed = Object.entries(all).flatMap(([table, list]) =>
       list.flatMap((row) => {
@@ -114,7 +115,7 @@ function outcomeOf(history: History, run: Run, leaf: Leaf, namesRows: boolean): 
     b: text(run.answers.b, 'b', scalar),
   });
   const state = JSON.stringify([lines.sort(), [...new Set(observed)].sort()]);
-  // Only a failure needs these.
+  // Computed lazily, since only failures need the earlier rows.
   let earlier: Tables | undefined;
   return {
     answers: bySide(answerText),
@@ -129,7 +130,7 @@ function outcomeOf(history: History, run: Run, leaf: Leaf, namesRows: boolean): 
   };
 }
 
-/** The same for any order of the columns. */
+/** Serializes a row independently of its column order. */
 export const rowText = (row: object): string => JSON.stringify(Object.entries(row).sort((x, y) => (x[0] < y[0] ? -1 : 1)));
 
 const digest = (row: Row): string => checksum(rowText(row));
@@ -208,7 +209,7 @@ function kindOf(answer: Answer | undefined, path: string, scalar: Leaf): string 
   return tagOf(answer.value) ?? termText(answer.value, path, scalar);
 }
 
-/** A transaction wraps the answer in `{:ok, _}`, so a tag inside that counts too. */
+/** Returns a result's tag, e.g. `{:error, _}`. A tag nested in `{:ok, _}` is kept, since transactions wrap their result. */
 export function tagOf(term: Term | undefined): string | undefined {
   if (typeof term !== 'object' || isList(term)) return undefined;
   if ('map' in term) return '%{}';

@@ -1,4 +1,4 @@
-/** A difference in mail, in jobs or at a provider, in words. */
+/** Describes differences in external effects: mail, jobs and provider calls. */
 import { effectKindOf, effectNoun } from '../../history/effects';
 import { type Change, isValueChange, surplus } from './changes';
 import type { Outcome } from './outcome';
@@ -7,11 +7,11 @@ import { hidden } from './secrets';
 export const isOnlyMail = (changes: readonly Change[]): boolean =>
   changes.length > 0 && changes.every(({ table }) => effectKindOf(table) === 'mail');
 
-/** Mail and arguments have no column whose name would tell a key or a code from other text. */
+/** Masks words that look like keys or codes, since mail and call arguments have no column names to identify secrets by. */
 export const withoutCodes = (text: string): string =>
   text.replace(/[\w+/=-]{4,}/g, (word) => (word.length >= 20 || (/\d/.test(word) && !/^-?\d{1,5}$/.test(word)) ? hidden : word));
 
-/** What a line of differences calls the table of a change: `mails ("Welcome" to ann@example.com)`. */
+/** Returns the label of an effect table in a difference line, e.g. `mails ("Welcome" to ann@example.com)`. */
 export function subjectOf(
   change: Change,
   { actual, expected, hide }: { actual: Outcome; expected: Outcome; hide(text: string): string },

@@ -1,4 +1,4 @@
-/** How much the damage of a crash matters. What a maintainer would shrug at, or what something else may yet finish, is information. */
+/** Rates the damage left by a crash and retry. It is only `info` if it is trivial, or if another mechanism may still finish the work. */
 import { effectKindOf } from '../../history/effects';
 import { isValueChange } from './changes';
 import { isOrdering } from './harm';
@@ -9,7 +9,7 @@ export type Gravity = 'error' | 'warning' | 'info';
 export interface Harm {
   readonly damage: Damage;
   readonly severity: Gravity;
-  /** Of two crashes, the higher is reported, or else the earlier. */
+  /** Ranks crash points: the highest weight is reported, and the earliest on a tie. */
   readonly weight: number;
   /** The column of a lease, or the table of pending work, through which the work may still be finished. */
   readonly resumedBy?: string;
@@ -17,25 +17,25 @@ export interface Harm {
 
 const ranks: Readonly<Record<Gravity, number>> = { info: 1, warning: 2, error: 3 };
 
-/** A row too many or too few in these misleads nobody for long. */
+/** Matches log-like tables, where an extra or missing row does little harm. */
 const diary =
   /(?:^|[._:])(?:(?:logs?|audits?)(?:_|$)|(?:versions|activities|attempts|history|histories|metrics|snapshots|(?:job|sync|task)_runs)$)/;
-/** A token that was never stored was never handed out, and whoever signs in again gets another. */
+/** Matches token and session tables. A missing row is harmless: it was never handed out, and signing in again creates another. */
 const signIns = /^(?:\w+\.)?(?:(?:user|account)s?_)?(?:tokens|sessions)$/;
 const exists = /^\{:error, (?:%Ecto\.Changeset\{|%Ash\.Error\.Invalid\{errors: \["\w+: has already been taken)/;
 const lease = /^(?:locked_at|leased_at|(?:lock|locked|lease|leased|claim|claimed)_(?:until|expires_at))$/;
 
-/** The worst of a run. */
+/** Rates each damage of a run, and returns the worst. */
 export function harmOfRetry(damaged: Damaged): Harm {
   const resumedBy = resumer(damaged);
   const harms = damaged.damages.map((damage): Harm => {
     const isResumed = resumedBy !== undefined && damage.fault === 'half-done';
     const severity = isResumed ? 'info' : severityOf(damage, damaged);
-    // A lost refund says more than the mail about it, also in another scenario.
+    // Rank mail lower, even across scenarios: a lost refund matters more than the mail about it.
     const weight = ranks[severity] - (effectKindOf(damage.table ?? '') === 'mail' ? 0.5 : 0);
     return { damage, severity, weight, ...(isResumed && { resumedBy }) };
   });
-  // An order that stays pending says more than its missing notification, and a row too many more than a wrong value.
+  // Break ties: for half-done work prefer a wrong value (an order left pending) to a missing row; for repeated work prefer an extra row.
   const isTelling = ({ fault, changes }: Damage) => changes.some((change) => isValueChange(change) === (fault === 'half-done'));
   const scoreOf = ({ weight, damage }: Harm) => 4 * weight + Number(isTelling(damage));
   return harms.reduce((worst, harm) => (scoreOf(harm) > scoreOf(worst) ? harm : worst));
@@ -49,11 +49,14 @@ function severityOf({ fault, table, changes }: Damage, { run, actual }: Damaged)
   if (kind === undefined) return diary.test(table) || isOnlyOrder || (fault === 'half-done' && isSignInLost) ? 'info' : 'error';
   if (kind !== 'mail') return 'warning';
   if (fault === 'done-twice') return run.jobs?.a ? 'info' : 'warning';
-  // Whoever submits a form again is told that the row exists, and can ask for the mail.
+  // Only `info` if the retry returns "already exists": the user then knows, and can request the mail again.
   return !run.jobs?.a && exists.test(actual.answers.b) ? 'info' : 'warning';
 }
 
-/** The dead call has left a lease, which expires, or a job or a row of an outbox, which a whole run takes back. */
+/**
+ * Returns the lease column or queue table through which the killed call's work may resume: a lease that will expire, or a job or outbox row
+ * that a complete run would have removed.
+ */
 function resumer({ actual, expected }: Damaged): string | undefined {
   for (const [table, rows] of Object.entries(actual.tables)) {
     const [before = [], whole = []] = [expected.before[table], expected.tables[table]];

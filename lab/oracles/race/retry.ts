@@ -1,6 +1,7 @@
 /**
- * The oracle of crashes: a table that a second whole run leaves alone must, after a crash and a retry, be as after one run. A job must leave all
- * tables alone in its second run. The history has the whole runs: each call alone (`a`, `b`), and one after the other (`ab`).
+ * The crash-and-retry oracle. If a second complete run leaves a table unchanged, then a crash plus a retry must leave it as one run does. A
+ * job's second run must leave all tables unchanged. The history holds the complete runs: each call alone (`a`, `b`) and both in sequence
+ * (`ab`).
  */
 import { effectKindOf } from '../../history/effects';
 import type { History, Rows, Run } from '../../history/race';
@@ -11,13 +12,13 @@ import { type Outcome, outcomesOf, type Row, rowText, type Tables, withoutIgnore
 
 export type Fault = 'half-done' | 'done-twice';
 
-/** What is wrong with one table, or without a `table` with what `observe` returns. */
+/** The damage to one table or, if `table` is absent, to the result of `observe`. */
 export interface Damage {
   readonly fault: Fault;
   readonly table?: string;
-  /** From one whole run. */
+  /** The differences from one complete run. */
   readonly changes: readonly Change[];
-  /** Whole runs only move amounts between the rows, and this column's total has changed. */
+  /** Set if this column's total changed, although complete runs only move amounts between rows. */
   readonly total?: { readonly column: string; readonly got: number; readonly wanted: number };
 }
 
@@ -26,22 +27,22 @@ export interface Damaged {
   readonly run: Run;
   readonly damages: readonly Damage[];
   readonly actual: Outcome;
-  /** One whole run, and its outcome. */
+  /** A single complete run. `expected` is its outcome. */
   readonly whole: Run;
   readonly expected: Outcome;
 }
 
 export type RetryVerdict =
-  /** `unjudged` are the tables that a second whole run changes again, so that nothing says what a retry should leave in them. */
+  /** `unjudged` lists the tables that a second complete run changes again, so that no expected state exists for a retry. */
   { readonly status: 'pass'; readonly unjudged: readonly string[] } | Damaged | { readonly status: 'unknown'; readonly reason: string };
 
-/** A run in which `a` died, or for a job also a whole `ab`. */
+/** Judges `run`, in which call `a` was killed and retried. For a job, it may also be two complete runs (`ab`). */
 export function survivesRetry(history: History, run: Run): RetryVerdict {
   const inOrder = (order: Run['order']) => history.runs.filter((one) => one.nodes === run.nodes && one.order === order);
   const [[whole, ...again], others, doubles] = [inOrder('a'), inOrder('b'), inOrder('ab')];
   if (!whole || others.length === 0 || doubles.length === 0) return { status: 'unknown', reason: 'the whole runs have not run' };
 
-  // The retry draws other random values. As repeats of `a`, the runs of `b` have those masked.
+  // The retry draws different random values. Treating the runs of `b` as repeats of `a` gets those masked.
   const singles = [whole, ...again, ...others].map((one): Run => ({ ...one, order: 'a', steps: [], answers: {} }));
   const ignore = [...history.ignore, ...countersOfTries(whole.rows)];
   const { of } = outcomesOf({ ...history, ignore, runs: [...singles, ...doubles] });
@@ -75,13 +76,13 @@ const partition = <T>(items: readonly T[], test: (item: T) => boolean) =>
   [items.filter(test), items.filter((item) => !test(item))] as const;
 const countIn = (tables: Tables, table: string): number => tables[table]?.length ?? 0;
 
-/** Effects are only counted: a mail or a job may well carry the time or the attempt. */
+/** Whether the table is equal in both. Effect tables compare only counts, since a mail or job may contain the time or attempt number. */
 function isSame(x: Tables, y: Tables, table: string): boolean {
   if (countIn(x, table) !== countIn(y, table)) return false;
   return effectKindOf(table) !== undefined || surplus(x[table] ?? [], y[table] ?? [], rowText).length === 0;
 }
 
-/** These are meant to change with each try. */
+/** Returns the `table.column` names of attempt counters, which are expected to change on a retry. */
 function countersOfTries(rows: Rows): readonly string[] {
   const isCounter = (column: string) =>
     /(?:^|_)(?:attempts?|retries|tries)$|^(?:lock_version|(?:attempts?|retry|run)_(?:count|number))$/.test(column);
@@ -95,7 +96,7 @@ function changesIn(table: string, { actual, expected, keys }: Compared): readonl
   return effectKindOf(table) ? changes.filter((change) => !isValueChange(change)) : changes;
 }
 
-/** Whether the table has moved on beyond one whole run, in the direction in which that run moves it. */
+/** Whether a value or row count went past the result of one complete run, in the same direction. */
 function overshoots(change: Change, { expected, keys }: Compared): boolean {
   const goesOn = (from: number, to: number, end: number) => to !== from && Math.sign(end - to) === Math.sign(to - from);
   if (!isValueChange(change)) return goesOn(countIn(expected.before, change.table), change.wanted, change.got);
@@ -106,7 +107,7 @@ function overshoots(change: Change, { expected, keys }: Compared): boolean {
   const days = [earlier ?? '', wanted, got].map((text) => (/^\d{4}-\d\d-\d\d$/.test(text) ? Date.parse(text) : Number.NaN));
   if (!days.some(Number.isNaN)) return goesOn(...(days as [number, number, number]));
   if (!isNumber(got) || !isNumber(wanted)) return false;
-  // A new value that merely differs may be a duration.
+  // With no earlier number, require exactly double: a value that merely differs may be a duration.
   return earlier !== undefined && isNumber(earlier)
     ? goesOn(Number(earlier), Number(wanted), Number(got))
     : Number(got) === 2 * Number(wanted);
@@ -120,7 +121,10 @@ function valueBefore({ table, column, row }: ValueChange, before: Tables, keys: 
   return before[table]?.find(isSameRow)?.[column];
 }
 
-/** Of a table that a second whole run leaves alone. Where that run changes other tables, a retry may rightly compute other values for this one. */
+/**
+ * Checks a table that a second complete run leaves unchanged. If that run changes other tables (not `isIdempotent`), a retry may
+ * legitimately compute different values here.
+ */
 function damageIn(table: string, compared: Compared, isIdempotent: boolean): readonly Damage[] {
   const { run, actual, expected } = compared;
   const changes = changesIn(table, compared);
@@ -129,14 +133,14 @@ function damageIn(table: string, compared: Compared, isIdempotent: boolean): rea
     durableSteps(run.steps.filter((step) => step.side === side)).some(({ writes }) => writes.some((step) => writesTo(step, table)));
   if (isWrittenBy('a') && isWrittenBy('b') && changes.some((change) => overshoots(change, compared)))
     return [{ fault: 'done-twice', table, changes }];
-  // Only the retry writes it: it notes the recovery.
+  // A table that only the retry writes is just recording the recovery.
   if (isSame(expected.before, expected.tables, table) && !isWrittenBy('a')) return [];
   const [got, wanted] = [countIn(actual.tables, table), countIn(expected.tables, table)];
   if (!isIdempotent && isWrittenBy('b') && got === wanted && !isSame(actual.before, actual.tables, table)) return [];
   return [{ fault: 'half-done', table, changes }];
 }
 
-/** A transfer can be repeated, but no number of whole runs changes the total. */
+/** Reports a changed column total that complete runs preserve, as repeated transfers between accounts do. */
 function changedTotals(table: string, compared: Compared, doubles: readonly Outcome[]): readonly Damage[] {
   const { actual, expected } = compared;
   const changes = effectKindOf(table) ? [] : changesIn(table, compared);
@@ -157,13 +161,13 @@ function changedTotals(table: string, compared: Compared, doubles: readonly Outc
   });
 }
 
-/** Only on the node of the retry: the memory of the other may have died with the call. */
+/** Compares `observe` only on the retry's node, since the other's in-memory state may have died with the call. */
 function observedDamage({ actual }: Compared, wholes: readonly Outcome[], isIdempotent: boolean): readonly Damage[] {
   const values = new Set(wholes.map(({ observed }) => observed.at(-1)));
   return isIdempotent && values.size === 1 && !values.has(actual.observed.at(-1)) ? [{ fault: 'half-done', changes: [] }] : [];
 }
 
-/** A job that fails or snoozes asks for its next run, and one that works through a backlog goes on to other rows. */
+/** Whether a job's second run repeats the first. Not if the job failed or snoozed, or if it moves on to other rows of a backlog. */
 function repeatsWork(double: Run, whole: Run, history: History, { kinds }: Outcome): boolean {
   const touched = ({ before, rows }: Run) =>
     Object.entries(withoutIgnored(before, history)).flatMap(([table, list]) =>
@@ -178,7 +182,9 @@ function repeatedIn(table: string, compared: Compared): readonly Damage[] {
   return changes.length > 0 && !isForOthers ? [{ fault: 'done-twice', table, changes }] : [];
 }
 
-/** Whether the second run's new rows all belong to other rows than those of the first, as in a backlog that is marked nowhere else. */
+/**
+ * Whether the second run's new rows all have different parent rows than the first run's, as when a job works through an unmarked backlog.
+ */
 function addsForOthers(table: string, { actual, expected, keys }: Compared): boolean {
   const earlier = new Set(Object.entries(expected.before).flatMap(([name, list]) => list.flatMap((row) => row[keys[name] ?? ''] ?? [])));
   const ownersOf = (row: Row) =>

@@ -1,21 +1,21 @@
-/** Keeps secrets out of what is shown of a race. The oracles compare the real values. */
+/** Masks secrets in race output. The oracles compare the unmasked values. */
 import { mask } from '../../../core/text/mask';
 import type { Run } from '../../history/race';
 
 export const hidden = '***';
 
-/** A shorter value would be found in other words. */
+/** Shorter secrets are not searched for, since they would match inside unrelated words. */
 const shortestSecret = 6;
 
 const isSecretName = (name: string): boolean => mask(`${name}=x`) !== `${name}=x`;
 
-/** `users.hashed_password`, and `api_keys.value`. */
+/** Whether the column holds secrets, judging by its name (`users.hashed_password`) or its table's (`api_keys.value`). */
 export function isSecretColumn(table: string, column: string): boolean {
   if (/_(?:id|at)$/.test(column)) return false;
   return isSecretName(column) || (/^(?:value|key|hash|digest|code|data)$/.test(column) && isSecretName(table));
 }
 
-/** A flag or an absent value gives nothing away. */
+/** Whether the value could be a secret. Booleans, empty values and placeholders cannot. */
 export const isTelling = (value: string | null): value is string => value !== null && !/^(?:|NULL|true|false|<[\w .]+>)$/.test(value);
 
 /** The values of secret columns. */
@@ -30,7 +30,9 @@ export function secretsOf(runs: readonly Run[]): readonly string[] {
   return [...new Set(values.filter(isTelling))];
 }
 
-/** Masks as doctor does, and also each value of a secret column wherever it stands: in an answer, or in an exception. */
+/**
+ * Returns a function that applies `mask`, and also masks the values of secret columns wherever they appear, e.g. in a result or exception.
+ */
 export function createHider(runs: readonly Run[]): (text: string) => string {
   let secrets: readonly string[] | undefined;
   return (text) => {
@@ -44,7 +46,7 @@ export function createHider(runs: readonly Run[]): (text: string) => string {
 export const holdsSecretOf = (runs: readonly Run[], text: string): boolean =>
   secretsOf(runs).some((secret) => secret.length >= shortestSecret && text.includes(secret));
 
-/** Masks Elixir source only if a string in it is a secret: `token: token` is none. */
+/** Masks Elixir source only if a string literal in it is a secret, so `token: token` is left alone. */
 export function maskSource(source: string): string {
   const masked = mask(source);
   return (source.match(/"[^"]+"?|'[^']+'/g) ?? []).every((literal) => masked.includes(literal)) ? source : masked;

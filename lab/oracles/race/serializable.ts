@@ -93,12 +93,12 @@ export function serializable(history: History, run: Run): Verdict {
   const leftNoTrace = alone[winner]?.state === actual.state && (winner === '' || actual.kinds[winner] === asFirst[winner]);
   if (!leftNoTrace && sameState.length === 0) return fail('state');
   if (sides.some(raises)) return fail('raises');
-  // A reader has nothing to give up: its `{:error, :not_found}` is a wrong answer.
+  // Only writers may give up. From a read-only call, `{:error, :not_found}` is a wrong result.
   const areWriters = losers.every((side) => alone[side]?.state !== alone['']?.state);
   return leftNoTrace && areWriters ? { status: 'pass', because: 'refused' } : fail('answers');
 }
 
-/** A toggle that runs twice does not. */
+/** Whether every serial order changes the rows. False for a toggle that runs twice, for example. */
 const leavesTrace = (serial: readonly Outcome[], { keys }: History): boolean =>
   serial.every(({ tables, before }) => changesOf(tables, before, keys).length > 0);
 

@@ -1,4 +1,4 @@
-/** What the rows show of two calls that both succeed, although any serial order refuses one. */
+/** Collects evidence about two calls that both succeed, although every serial order refuses one. */
 import type { History, Run, Term } from '../../history/race';
 import { type Change, changesOf, isNumber, isValueChange, referencedTable, type Touched, touchedIn } from './changes';
 import { isOrdering } from './harm';
@@ -11,23 +11,23 @@ export interface Successes {
   /** The rows that were there before, and that the calls changed or deleted. */
   readonly touched: readonly Touched[];
   /**
-   * Whether the state shows which call came first: by `credit` if only in who is noted for the step, as in `approved_by_id`, and by `remarks` if
-   * also in texts that fill empty columns.
+   * How the final state reveals which call came first: not at all (`unseen`), only in columns like `approved_by_id` (`credit`), also in
+   * text written to empty columns (`remarks`), or in other data (`stored`).
    */
   readonly winner: 'unseen' | 'credit' | 'remarks' | 'stored';
-  /** The refused call reads an amount that the other changes. */
+  /** Whether the refused call reads an amount that the other one changes. */
   readonly takesAmount: boolean;
-  /** The numbers and strings of the answers, outside structs and in all. */
+  /** The numbers and strings in the calls' results. `plain` excludes those inside structs. */
   readonly given: Readonly<Record<'plain' | 'all', readonly string[]>>;
 }
 
-/** Such a column says what a row is, not what it is worth. Its type does not tell: `Ecto.Enum` may be an integer. */
+/** Matches columns whose numbers are ids or categories, not amounts. The type cannot tell, since `Ecto.Enum` may be an integer. */
 export const enumeration = /(?:^|_)(?:id|at|status|state|stage|phase|role|kind|type|version|priority|visibility)$/;
 
 export function successesOf(history: History, run: Run, [ab, ba]: readonly [Run, Run], refusals: readonly string[]): Successes {
   const touched = touchedIn(run, history);
   const refused = [ab, ba].flatMap(({ steps, order }) => steps.filter(({ side }) => side === order?.[1]));
-  // A call that is refused without a read was given the row.
+  // A call that is refused without any read must have received the row as an argument.
   const isChecked = (table: string) => !refused.some(({ effect }) => effect === 'read') || refused.some(isRead(table));
   const isAmount = ({ table, before, after }: Touched, column: string) =>
     [before, after].every((row) => isNumber(row?.[column] ?? '')) && !enumeration.test(column) && !isOrdering(table, column);
@@ -45,7 +45,7 @@ function winnerOf(history: History, ab: Run, ba: Run, touched: readonly Touched[
   const { of } = outcomesOf(history);
   if (of(ab).state === of(ba).state) return 'unseen';
   const changes = changesOf(of(ab).tables, of(ba).tables, history.keys);
-  // A new row is named by its content, so its key differs with any other column.
+  // Ignore primary keys: a new row's placeholder is a hash of its content, so it differs whenever another column does.
   const telling = changes.filter(
     (change) => !(isValueChange(change) && change.column === history.keys[change.table] && referencedTable(change.got)),
   );

@@ -1,10 +1,10 @@
-/** What an oracle says of a history. Types only. */
+/** The result types of the race oracles. */
 import type { Run } from '../../history/race';
 import type { Change } from './changes';
 import type { Successes } from './successes';
 import type { Excuse } from './weigh';
 
-/** What tells an outcome from every expected one. */
+/** The way in which an outcome differs from every expected one. */
 export type FailureKind = 'state' | 'hangs' | 'raises' | 'answers';
 
 export interface Failed {
@@ -13,19 +13,19 @@ export interface Failed {
   readonly run: Run;
   /** One line for each difference from the nearest expected outcome. */
   readonly differences: readonly string[];
-  /** The sum of its `weights`. */
+  /** The sum of the `harmWeights` that apply. */
   readonly harm: number;
-  /** What is wrong with the state, as a clause. */
+  /** A phrase that describes the wrong state, for use in a message. */
   readonly effect?: string;
-  /** The table of the worst difference, if that is an amount of which an update is lost. */
+  /** The affected table, if the worst difference is a lost update of an amount. */
   readonly lostIn?: string;
-  /** The state differs from that of a serial order, but each difference has an excuse. */
+  /** Set if the state differs from a serial order's, but every difference is harmless. */
   readonly excuse?: Excuse;
-  /** The rows are sound, and only the mail differs. */
+  /** Set if the rows are correct and only the mail differs. */
   readonly isOnlyMail?: true;
-  /** Nothing is wrong but the subject of a mail. */
+  /** Set if only a mail's subject differs. */
   readonly isOnlySubject?: true;
-  /** What the calls changed in the rows, in this run or in a serial order. */
+  /** The calls' changes to the rows, in this run or in a serial order. */
   readonly written: readonly Change[];
   /** A call raises and its write is missing, although in any serial order both calls succeed and write. */
   readonly losesRequest?: true;
@@ -36,5 +36,5 @@ export interface Failed {
 export type Verdict =
   | { readonly status: 'pass'; readonly because: 'equal' | 'refused' | 'details' }
   | Failed
-  /** `needs` are the runs that would decide it. */
+  /** `needs` lists the serial runs that are missing for a verdict. */
   | { readonly status: 'unknown'; readonly reason: string; readonly needs?: readonly NonNullable<Run['order']>[] };

@@ -1,4 +1,4 @@
-/** Weighs each difference from a serial order by what the rows and the statements show. */
+/** Assigns a harm weight to each difference from a serial order, based on the rows and SQL statements. */
 import { effectKindOf } from '../../history/effects';
 import type { History, Run, Side, Step } from '../../history/race';
 import { type Change, type CountChange, changesOf, isNumber, isValueChange, referencedTable, surplus, type ValueChange } from './changes';
@@ -7,11 +7,11 @@ import { isOrdering, weights } from './harm';
 import { type Outcome, outcomesOf, type Row, rowText, sameKinds, sides, type Tables } from './outcome';
 
 /**
- * Why a difference does no harm.
- * - `toggle`: the calls undo each other in any serial order, and here count as one.
- * - `record`: a row too many only describes a change of another row.
- * - `merge`: each row is as one of the calls wanted it.
- * - `unlinked`: a new row lacks a reference that the schema lets it do without.
+ * Why a difference is harmless.
+ * - `toggle`: the calls undo each other in any serial order, but here acted as a single call.
+ * - `record`: an extra row merely logs a change to another row.
+ * - `merge`: each row is as one of the two calls wrote it.
+ * - `unlinked`: a new row lacks an optional reference.
  * - `order`: the column only sorts the rows.
  */
 export type Excuse = 'toggle' | 'record' | 'merge' | 'unlinked' | 'order';
@@ -22,12 +22,12 @@ export interface Weighed {
   readonly excuse?: Excuse;
 }
 
-/** An interleaving beside the runs without one. */
+/** The outcome of an interleaving, with the serial runs to compare it to. */
 interface Scene {
   readonly actual: Outcome;
   readonly serial: readonly Outcome[];
   readonly serialRuns: readonly Run[];
-  /** Each call by itself, if those have run. */
+  /** The outcome of each call alone, if those have run. */
   readonly alone: readonly Outcome[];
   readonly keys: History['keys'];
 }
@@ -38,7 +38,7 @@ export function createScale(history: History, run: Run): (changes: readonly Chan
   const ofLength = (calls: number) => history.runs.filter(({ nodes, order }) => nodes === run.nodes && order?.length === calls);
   const serialRuns = ofLength(2);
   const scene: Scene = { actual: of(run), serial: serialRuns.map(of), serialRuns, alone: ofLength(1).map(of), keys: history.keys };
-  // Of lost amounts, one that the calls never read is computed from another, and a later one may be.
+  // Among lost amounts, rank the earliest read first: one that is never read is derived from another, and one read later may be.
   const readAt = ({ change, weight }: Weighed) => {
     const index = weight === weights.lostAmount ? run.steps.findIndex(isRead(change.table)) : -1;
     return index < 0 ? run.steps.length : index;
@@ -64,9 +64,9 @@ function weightOf(change: Change, scene: Scene): number {
   return distance(change.got) < distance(change.wanted) ? weights.lostAmount : weights.amount;
 }
 
-/** Of two wrong amounts the larger says more, and of two tables the one that the other's rows belong to. */
+/** Breaks ties between equal weights: prefers the larger numeric error, and a parent table to its children. */
 function sizeOf(change: Change, scene: Scene): number {
-  // The name of a new row follows from its content, so a changed reference to it only repeats another change.
+  // A new row's placeholder is a hash of its content, so a changed reference to it only repeats another change.
   if (isValueChange(change) && referencedTable(change.got) && referencedTable(change.wanted)) return -1;
   if (isValueChange(change)) return Math.abs(Number(change.got) - Number(change.wanted)) + Math.abs(Number(change.wanted)) / 1e6 || 0;
   return Number(addedTo(change.table, scene.actual).some((row) => isReferredTo(change.table, row, scene)));
@@ -75,7 +75,7 @@ function sizeOf(change: Change, scene: Scene): number {
 function excuseFor(change: Change, scene: Scene): Excuse | undefined {
   if (effectKindOf(change.table)) return undefined;
   if (!isValueChange(change)) return isRecord(change, scene) ? 'record' : isBlindMerge(change.table, scene) ? 'merge' : undefined;
-  // The name of a new row follows from its content, so its key differs with any other column.
+  // A new row's placeholder is a hash of its content, so its key differs whenever another column does.
   if (change.column === scene.keys[change.table] && referencedTable(change.got) && referencedTable(change.wanted)) return 'merge';
   if (isOrdering(change.table, change.column)) return 'order';
   if (isNumber(change.got) || isNumber(change.wanted)) return undefined;
@@ -98,11 +98,11 @@ const secondOf = (run: Run): readonly Step[] => stepsOf(run, run.order === 'ab' 
 const isWrite = (table: string) => (step: Step) => step.effect === 'write' && writesTo(step, table);
 export const isRead = (table: string) => (step: Step) => (step.effect === 'read' || step.effect === 'lock') && writesTo(step, table);
 
-/** The second call of a serial order looks into the table, and then leaves it alone: the code guards a limit or a uniqueness there. */
+/** Whether the second call of a serial order reads the table but does not write it, which suggests a limit or uniqueness check. */
 const isChecked = (table: string, { serialRuns }: Scene): boolean =>
   serialRuns.map(secondOf).some((steps) => steps.some(isRead(table)) && !steps.some(isWrite(table)));
 
-/** Each call answers and writes alike, whether it is first or second. */
+/** Whether each call has the same kind of result and the same writes, whether it runs first or second. */
 function isUnguarded({ serial, serialRuns }: Scene): boolean {
   const writesOf = (run: Run) =>
     sides
@@ -111,7 +111,7 @@ function isUnguarded({ serial, serialRuns }: Scene): boolean {
   return serial.every((outcome) => sameKinds(outcome, serial[0] ?? outcome)) && new Set(serialRuns.map(writesOf)).size === 1;
 }
 
-/** 0 to 9 are levels and kinds as often as they are amounts. */
+/** Whether the row has a number that looks like an amount. Single digits are excluded, being just as often levels or enums. */
 export const holdsAmount = (row: Row): boolean => Object.values(row).some((value) => isNumber(value) && value.length > 1);
 
 function isReferredTo(table: string, row: Row, { actual, keys }: Scene): boolean {
@@ -129,8 +129,9 @@ function isToggle(change: ValueChange, scene: Scene): boolean {
 }
 
 /**
- * An entry of a history or an audit log: no check counts it, it holds no amount, and nothing belongs to it. It refers to a row that the calls
- * changed, and names that row's table or repeats what was set there. A state in a column of the same name is the row's own, as a shipment's is.
+ * Whether the extra rows are history or audit entries: no check counts them, they hold no amount, and nothing references them. One must
+ * reference a row that the calls changed, and name its table or repeat its new value. A single value in a column of the same name does not
+ * count, since it may be the row's own, like a shipment's status.
  */
 function isRecord({ table, got, wanted }: CountChange, scene: Scene): boolean {
   const { actual, keys } = scene;
@@ -151,19 +152,19 @@ function isRecord({ table, got, wanted }: CountChange, scene: Scene): boolean {
     );
   };
   const added = addedTo(table, actual);
-  // What the earlier call set may be overwritten.
+  // One match is enough, since the value that the earlier call set may have been overwritten.
   return added.some(describes) && added.every((row) => !holdsAmount(row) && !isReferredTo(table, row, scene));
 }
 
 const lettersOf = (text: string): string => text.replace(/<[^>]*>|[\W_]/g, '').toLowerCase();
 
-/** No row is there more often than in some serial order. */
+/** Whether each row occurs no more often than it does in some serial order. */
 function isMixture(table: string, { actual, serial }: Scene): boolean {
   const excess = serial.map(({ tables }) => new Set(surplus(actual.tables[table] ?? [], tables[table] ?? [], rowText).map(rowText)));
   return (actual.tables[table] ?? []).every((row) => excess.some((texts) => !texts.has(rowText(row))));
 }
 
-/** Two calls replace a set without a look at it, and it ends up with members of both. */
+/** Whether both calls replace a set of rows without reading it, and the result mixes rows of both. */
 function isBlindMerge(table: string, scene: Scene): boolean {
   const { actual, serial, serialRuns } = scene;
   const replaces = (steps: readonly Step[]) => steps.find((step) => writesTo(step, table))?.label.startsWith('DELETE') === true;
@@ -175,7 +176,10 @@ function isBlindMerge(table: string, scene: Scene): boolean {
   );
 }
 
-/** Some serial order leaves this value here, and as many rows with it. A row that was there before may have been checked. */
+/**
+ * Whether some serial order gives this row the same value, and at least as many rows have it in one. For an existing row the calls must
+ * also be order-independent, since they may have checked it.
+ */
 function isMergedValue(change: ValueChange, scene: Scene): boolean {
   const { table, column, got } = change;
   const { actual, serial } = scene;

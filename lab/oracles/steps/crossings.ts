@@ -1,4 +1,4 @@
-/** Where a trial has put a write and a read of one store apart: on two nodes, or on both sides of a restart. */
+/** Finds crossings: a write and a read of one store that a trial ran on different nodes, or separated by a restart. */
 import type { Trial } from '../../history/steps';
 import type { Symptom } from './symptom';
 import { type Access, asksOneNode, type Usage } from './usage';
@@ -10,13 +10,13 @@ export interface Crossing {
 
 export const isReader = ({ step }: Access): boolean => step.kind !== 'look' && !asksOneNode(step);
 
-/** A subscriber comes before the message. */
+/** Whether the read is a subscription to a broadcast. Unlike other reads, it precedes the write that it sees. */
 export const awaits = (read: Access, usage: Usage): boolean => usage.stores.get(read.store)?.kind === 'broadcast' && read.does === 'read';
 
 export const overlap = (one: Access, other: Access): boolean =>
   one.store === other.store && (typeof one.key !== 'number' || typeof other.key !== 'number' || one.key === other.key);
 
-/** By store: the crossing that is likeliest to have caused the symptom. */
+/** Returns, for each store, the crossing most likely to have caused the symptom. */
 export function crossingsIn(trial: Trial, usage: Usage, symptom?: Symptom): ReadonlyMap<string, Crossing> {
   const { restartAt, repeats } = trial.placement;
   const accesses = usage.accessesIn(trial).filter(({ index }) => index <= (symptom?.after ?? index));
@@ -28,11 +28,11 @@ export function crossingsIn(trial: Trial, usage: Usage, symptom?: Symptom): Read
     if (repeated) return repeated.includes(read.index) && !awaits(read, usage);
     return write.node !== read.node && write.index < read.index !== awaits(read, usage);
   };
-  // The answers were the same until the latest write.
+  // Prefer the latest write, since the nodes agreed until then.
   if (repeated) writes.sort((one, other) => other.index - one.index);
   const readers = accesses.filter(isReader);
   const alsoWrites = (read: Access) => writes.some(({ store, index }) => store === read.store && index === read.index);
-  // The test got past its earlier reads. Of steps that also write, the first one begins the divergence.
+  // Prefer the latest pure read, since the test passed the earlier ones. Among steps that also write, the first is where the nodes diverge.
   const reads = [
     ...readers.filter((read) => !alsoWrites(read)).sort((one, other) => other.index - one.index),
     ...readers.filter(alsoWrites),

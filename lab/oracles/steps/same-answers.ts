@@ -1,4 +1,4 @@
-/** The second oracle needs no assertion: where node a answers a read twice alike, node b must answer so too. */
+/** The oracle that needs no assertions: if node a returns the same result for a read twice, node b must return it too. */
 import { shortened } from '../../../core/text/words';
 import type { Repeat, Trial } from '../../history/steps';
 import type { Symptom } from './symptom';
@@ -7,7 +7,7 @@ const context = 4;
 
 export function differentAnswers({ repeats, steps }: Trial): Symptom | undefined {
   for (const repeat of repeats) {
-    // A struct that was cached differs from one that was loaded in ways that no visitor sees.
+    // Except for requests, require a stale result: cached and freshly loaded structs differ in ways that no user sees.
     const found = (repeat.isStale || steps[repeat.read]?.kind === 'request') && differenceIn(repeat);
     if (!found) continue;
     const text = `${steps[repeat.read]?.text} answers \`${found.a}\` on node a, and \`${found.b}\` on node b.`;
@@ -16,10 +16,10 @@ export function differentAnswers({ repeats, steps }: Trial): Symptom | undefined
   return undefined;
 }
 
-/** Each word has the separators that follow it. A token, a time or an id is one word. */
+/** Splits a result into words, each with its trailing separators. A token, a time or an id is one word. */
 const wordsOf = (answer: string): readonly string[] => answer.split(/(?<=[\s"'<>,{}[\]])(?=[^\s"'<>,{}[\]])/);
 
-/** A word in which node a differs from itself is no evidence. */
+/** Returns excerpts around the first word where b differs from a. Words that vary between a's two results are ignored. */
 function differenceIn({ answers }: Repeat): { a: string; b: string } | undefined {
   const [first = [], other = [], second = []] = answers.map(wordsOf);
   if (first.length !== second.length) return undefined;

@@ -1,11 +1,11 @@
-/** What an oracle sees in a trial. Types only. */
+/** The misbehaviour that an oracle detects in a trial. Types only. */
 
 export interface Symptom {
   readonly oracle: 'test' | 'repeated-read';
-  /** A sentence. */
+  /** A one-sentence description. */
   readonly text: string;
-  /** The index of the last step before it showed. */
+  /** The index of the last step before the symptom appeared. */
   readonly after: number;
-  /** Of a repeated read: the index of its step, and the part of each answer that differs. */
+  /** For a repeated read: the index of its step, and the differing part of each node's result. */
   readonly repeated?: { readonly read: number; readonly a: string; readonly b: string };
 }

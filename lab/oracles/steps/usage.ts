@@ -1,12 +1,12 @@
-/** What the first run shows of how each store is used, and so which writes are local on purpose. */
+/** Infers from the single-node test run how each store is used, and thus which writes are intentionally node-local. */
 import type { Step, Store, TestRun, Touch } from '../../history/steps';
 
-/** A touch of a store, and the index of its step. */
+/** A store access, with its step and that step's index. */
 export interface Access extends Touch {
   readonly store: string;
   readonly step: Step;
   readonly index: number;
-  /** It stores what the step has loaded after a miss. */
+  /** Whether this write caches data that the step loaded after a miss. */
   readonly loads: boolean;
 }
 
@@ -15,18 +15,18 @@ export const isGet = ({ kind, text }: Step): boolean => kind === 'request' && /^
 export const changesRows = ({ touches }: Step): boolean => touches.some(({ store, does }) => store === null && does === 'write');
 export const siteOf = ({ store, place }: Touch): string => `${store} ${place?.path}:${place?.line}`;
 
-/** A scraper or a load balancer asks each node for these. */
+/** Whether the step requests a metrics or health endpoint, which scrapers and load balancers query per node. */
 export const asksOneNode = ({ text }: Step): boolean => /^GET \S*\/(?:metrics|healthz?|livez|readyz)$/.test(text);
 
 const mayOnlyRead = (step: Step): boolean => isGet(step) || ['call', 'look', 'mount'].includes(step.kind);
 
-/** The test calls the very module that holds the store. */
+/** Whether the test directly calls the module that accesses the store. */
 const isInside = ({ step, place }: Access): boolean => step.kind === 'call' && step.file === place?.path;
 
 export class Usage {
   readonly stores: ReadonlyMap<string, Store>;
   readonly #fills = new Set<string>();
-  /** Sites that fill from a source which the lab does not see. */
+  /** Write sites that memoize a value whose source the lab cannot see. */
   readonly #memos = new Set<string>();
   readonly #caches = new Set<string>();
   readonly #served = new Set<string>();
@@ -50,7 +50,10 @@ export class Usage {
     }
   }
 
-  /** The writes to a server share one site, or few. */
+  /**
+   * Whether the store holds plain data rather than processes. A server's writes share one or a few sites, so a site cannot identify a cache
+   * fill.
+   */
   #holdsData({ store }: Pick<Access, 'store'>): boolean {
     return !['process', 'registry', 'cluster'].includes(this.stores.get(store)?.kind ?? '');
   }
@@ -78,7 +81,7 @@ export class Usage {
     return this.#caches.has(store) && this.#holdsData({ store });
   }
 
-  /** Why the other node need not see a write. */
+  /** Returns why the write is intentionally node-local, or undefined if the other node should see it. */
   purposeOf(write: Access): string | undefined {
     if (write.measures) return 'a telemetry handler writes it';
     const site = siteOf(write);
@@ -91,7 +94,9 @@ export class Usage {
     return access.does === 'write' && access.step.kind !== 'look' && Boolean(access.place) && this.purposeOf(access) === undefined;
   }
 
-  /** A unit test shows that a store is local. Only a request shows that this matters. */
+  /**
+   * Rates a crossing. A unit test shows only that a store is node-local; in a web application it takes a request to show that this matters.
+   */
   severityOf(write: Access, read: Access): 'error' | 'warning' | 'info' {
     if (this.stores.get(write.store)?.configured) return 'info';
     if (!this.hasWeb || isServed(write.step) || isServed(read.step)) return 'error';
@@ -99,7 +104,7 @@ export class Usage {
   }
 }
 
-/** The step missed, and the next one like it gets the same answer from the store alone. */
+/** Whether the write is memoization: the step missed, and the next identical step gets the same result by only reading the store. */
 function isMemo({ store, step, index }: Access, steps: readonly Step[]): boolean {
   const doings = ({ touches }: Step) => touches.flatMap((touch) => (touch.store === store ? [touch.does] : []));
   const next = steps.slice(index + 1).find(({ text }) => text === step.text);
