@@ -1,4 +1,4 @@
-/** The lab cannot run, or cannot tell: exit status 2. The message gives the cause and what to do. */
+/** The lab cannot run or cannot reach a verdict: exit status 2. The message gives the cause and what to do. */
 export class LabError extends Error {
   override readonly name: string = 'LabError';
 }
@@ -6,7 +6,10 @@ export class LabError extends Error {
 const excerptLines = 30;
 const exceptionLines = 100;
 
-/** The last lines of a program's output, indented to follow a message. An exception is shown from its start, where its place is. */
+/**
+ * Returns the last lines of a program's output, indented to follow a message. A long exception is shown from its first line, because its
+ * location is near the top.
+ */
 export function excerpt(output: string): string {
   const lines = output.trim().split('\n');
   const tail = Math.max(0, lines.length - excerptLines);

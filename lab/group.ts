@@ -30,7 +30,7 @@ export class NodeGroup {
     private readonly run: Run,
     private readonly releases: { readonly new: Release; readonly old?: Release },
     private readonly members: readonly string[],
-    /** One for each label that will boot. */
+    /** One working copy for each node that will boot. */
     private readonly copies: readonly WorkingCopy[],
     readonly fence: Fence | undefined,
   ) {
@@ -41,7 +41,10 @@ export class NodeGroup {
     return this.releases.new.databases.routes.length > 0;
   }
 
-  /** Boots a VM without starting the application; if `isBare`, without its code. A label that was used before keeps its files. */
+  /**
+   * Boots a VM without starting the application. With `isBare`, the application's code is not loaded either. A reused label keeps its
+   * files.
+   */
   async boot(label: string, name: string, isBare = false, version: Version = 'new'): Promise<LabNode> {
     const release = this.releases[version];
     if (!release) throw new Error('The group was opened without an old version.');
@@ -67,7 +70,7 @@ export class NodeGroup {
     this.#files.set(label, copy);
     await copy.switchTo(this.run, project);
     const { members } = this;
-    // The configuration may depend on `NETSPLIT_NODE`, and know only the members.
+    // Configure the script's node as `a`: the configuration may read `NETSPLIT_NODE` and accept only the labels of cluster members.
     const configuredAs = label === scriptLabel ? 'a' : label;
     return prepareVm(this.run, project, configuredAs, [], { name, cookie: this.#cookie, members, clusterSize: members.length }, copy);
   }
@@ -81,7 +84,7 @@ export class NodeGroup {
     return this.databaseLinks.lockHolders(this.releases.new.databases);
   }
 
-  /** Lets a node reach these labels through the relay. The other nodes in `names` are known to it, but out of reach. */
+  /** Lets `node` connect to the `reachable` labels through the relay. It learns the other `names` too, but cannot connect to them. */
   async introduce(node: LabNode, names: ReadonlyMap<string, string>, reachable: readonly string[]): Promise<void> {
     const ports = [...names].map(async ([label, name]) => {
       const isReachable = label !== node.label && reachable.includes(label);
@@ -95,7 +98,7 @@ export class NodeGroup {
     await Promise.allSettled(this.#boots.map(async (booting) => (await booting).stop()));
     this.relay.close();
     this.databaseLinks.close();
-    // After an abort the run removes the rest.
+    // After an abort, the run's own cleanup removes the databases and files.
     if (this.run.signal.aborted) return;
     const drops = Object.values(this.releases).map(({ databases }) => databases.drop());
     await Promise.allSettled([...drops, ...this.copies.map(({ home }) => rm(home, { recursive: true, force: true }))]);

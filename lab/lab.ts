@@ -31,17 +31,17 @@ export interface LabOptions {
   readonly env: Environment;
   /** Netsplit's cache directory. */
   readonly cache: string;
-  /** Receives the notice of what will run, then one line for each slow stage. */
+  /** Receives a warning that the application will be run, then one line for each slow stage. */
   readonly progress?: ((message: string) => void) | undefined;
-  /** Receives how far a stage has come, often. */
+  /** Receives frequent progress updates within a stage. */
   readonly status?: ((text: string) => void) | undefined;
-  /** Stops all processes; what is pending is rejected with the signal's reason. `close` must still be called. */
+  /** Aborting stops all processes and rejects pending promises with the signal's reason. `close` must still be called. */
   readonly signal?: AbortSignal | undefined;
-  /** `--database-host`: servers off this machine on which a scratch database may be created. */
+  /** `--database-host`: remote servers on which a scratch database may be created. */
   readonly databaseHosts?: readonly string[] | undefined;
-  /** `--node-name`: names for the first nodes, for an application that has them in its code. */
+  /** `--node-name`: names for the first nodes, for an application that hard-codes node names. */
   readonly nodeNames?: readonly string[] | undefined;
-  /** `--copy`: absolute paths that the nodes get whole, however large. */
+  /** `--copy`: absolute paths that are copied to the nodes in full, however large. */
   readonly copies?: readonly string[] | undefined;
   /** `--offline`: every node is behind the fence. */
   readonly offline?: boolean | undefined;
@@ -49,15 +49,18 @@ export interface LabOptions {
   readonly at?: string | undefined;
 }
 
-/** What differs between the commands that use the lab. */
+/** Settings that depend on which command opens the lab. */
 export interface LabUse {
-  /** Unless `MIX_ENV` is set. */
+  /** The default Mix environment, used unless `MIX_ENV` is set. */
   readonly mixEnv: string;
   /** The scratch databases are only templates, of which each `NodeGroup` gets a copy. `Lab.database` is then `undefined`. */
   readonly inGroups: boolean;
-  /** `mixTest` may continue in the VM that has checked the build. The lab opens before its databases are ready: see `Lab.isolated`. */
+  /**
+   * Whether the command runs `mixTest`. If so, the Mix VM that checked the build may be reused for the tests, and `openLab` returns before
+   * the databases are ready: see `Lab.isolated`.
+   */
   readonly runsTests?: boolean;
-  /** Follows the notice of what will run. */
+  /** An extra line to print after the opening warning that the application will be run. */
   readonly notice?: string | undefined;
 }
 
@@ -69,7 +72,10 @@ export interface BootOptions {
 }
 
 export interface MixTestOptions {
-  /** The arguments of `mix test`, with paths relative to the project's root. A function is asked after `beforeStart`, and may decide to run no test. */
+  /**
+   * The arguments of `mix test`, with paths relative to the project root. A function is called after `beforeStart`, and returns `undefined`
+   * to run no tests.
+   */
   readonly args: readonly string[] | (() => readonly string[] | undefined);
   /** Runs after the code and the configuration are loaded. It must not connect to a database. */
   readonly beforeGuard?: (vm: Vm) => Promise<unknown>;
@@ -84,7 +90,7 @@ export const maxNodes = limits.drillNodes.most;
 
 export const labelOf = (index: number) => String.fromCharCode(97 + (index % 26)) + (Math.floor(index / 26) || '');
 
-/** A node without a given name is on the host of the first. */
+/** Returns the name given for this index, or else `label@host` with the host of the first given name (default 127.0.0.1). */
 export const nodeNameOf = (given: readonly string[], index: number, label = labelOf(index)): string =>
   given[index] ?? `${label}@${given[0]?.split('@')[1] ?? '127.0.0.1'}`;
 
@@ -142,9 +148,9 @@ function checkNodeNames(names: readonly string[]): void {
 export class Lab {
   readonly #cookie = randomBytes(24).toString('hex');
   readonly #nodes: LabNode[] = [];
-  /** Ends when the scratch databases are migrated. Until then only `boot` and `mixTest` may be called, which wait for it. */
+  /** Resolves when the scratch databases are migrated. Until then only `boot` and `mixTest` may be called, which wait for it. */
   readonly isolated: Promise<void>;
-  /** Of the nodes of `boot`, if the lab is offline. */
+  /** The fence around the nodes that `boot` starts. `undefined` unless the lab is offline. */
   readonly fence: Fence | undefined;
   #isolation: Isolation | undefined;
   #booted = 0;
@@ -152,7 +158,7 @@ export class Lab {
   readonly #previous = new Map<string, Promise<Previous>>();
   readonly #formerDatabases = new Map<Previous, Isolation>();
   readonly #workingCopies: WorkingCopy[] = [];
-  /** Ends when no files are being copied for a node. */
+  /** Resolves when all pending file copies for nodes have finished. */
   #copying: Promise<unknown> = Promise.resolve();
 
   constructor(
@@ -185,12 +191,12 @@ export class Lab {
     return this.run.directory;
   }
 
-  /** A new `TMPDIR`. */
+  /** Creates a directory to use as a VM's `TMPDIR`. */
   temporaryDirectory(): string {
     return this.run.temporaryDirectory();
   }
 
-  /** What the nodes lack of the user's files, as sentences for the report. */
+  /** Notes for the report, such as which of the user's files were not copied to the nodes. */
   get notices(): readonly string[] {
     return this.run.notices;
   }
@@ -200,7 +206,7 @@ export class Lab {
     return this.run.signal;
   }
 
-  /** `undefined` if the project configures no Ecto Repo. */
+  /** `undefined` unless the lab was opened with `inGroups` and the project has an Ecto Repo. */
   get template(): Template | undefined {
     return this.isolation.template;
   }
@@ -210,7 +216,7 @@ export class Lab {
     return this.isolation.connections?.();
   }
 
-  /** Runs a migration that the project does not have, while the application is stopped. Returns a function that reverts it. */
+  /** Runs `text` as a new migration. The application must be stopped. Returns a function that reverts the migration. */
   async addMigration(file: string, text: string): Promise<() => Promise<void>> {
     if (!this.isolation.addMigration) throw new LabError('the project has no Ecto Repo.');
     return this.isolation.addMigration(file, text);
@@ -218,7 +224,7 @@ export class Lab {
 
   /** A lab of the same build with its own cookie, nodes and scratch databases. It closes with this one. */
   twin(): Lab {
-    // A migration may draw ids, which the application reads at its start.
+    // Share the initial rows: a migration may generate random ids that the application reads at startup.
     const twin = new Lab(
       this.run,
       this.project,
@@ -252,9 +258,9 @@ export class Lab {
   }
 
   /**
-   * Nodes that share no cookie, file or database with the lab's others. No Repo gets more connections than `poolLimit`.
-   * The files of the `members`, and of `later` more nodes, are copied now, before the group's relay runs.
-   * With `previous`, nodes of both versions can boot, and the databases are as the old one has migrated them.
+   * Opens a group of nodes that share no cookie, file or database with the lab's other nodes. `poolLimit` caps each Repo's pool.
+   * Files for the `members` and for `later` extra nodes are copied up front, before the group's relay starts.
+   * With `previous`, nodes of both versions can boot, and the databases start with the old version's schema.
    */
   async openGroup(poolLimit: number, members: readonly string[], later = 0, previous?: Previous, fence?: Fence): Promise<NodeGroup> {
     const copies = await this.#copies(members.length + later, previous?.project);
@@ -274,7 +280,7 @@ export class Lab {
 
   async #copies(count: number, project = this.project): Promise<WorkingCopy[]> {
     const copying = Array.from({ length: count }, () => WorkingCopy.create(this.run, project));
-    // None may still be writing when the run's directory is removed.
+    // Track the copies, so that `close` can wait for them before it removes the run's directory.
     this.#copying = Promise.allSettled([this.#copying, ...copying]);
     await this.#copying;
     return Promise.all(copying).catch((error) => Promise.reject(diskError(error)));
@@ -285,7 +291,7 @@ export class Lab {
     if (this.#nodes.length + count > maxNodes) throw new LabError(`the lab runs at most ${maxNodes} nodes at a time. Ask for fewer.`);
     const copies = await this.#copies(count);
     this.#workingCopies.push(...copies);
-    // The tests wait for the migrations, which the boots would slow down.
+    // Boot after the migrations: booting would slow them down, and the tests are waiting for them.
     await this.isolated;
     const clusterSize = this.#booted + count;
     const booting = copies.map(async (copy) => {
@@ -303,7 +309,7 @@ export class Lab {
     return Promise.all(booting).catch((error) => Promise.reject(diskError(error)));
   }
 
-  /** Boots node `b`, for a lab in which the VM of `mix test` is node `a`. What the tests write does not reach its files. */
+  /** Boots node `b`, for a lab in which the VM of `mix test` is node `a`. Files that the tests write are not copied to `b`. */
   async bootBesideTests(): Promise<LabNode> {
     this.#booted = 1;
     const [node] = await this.boot(1);
@@ -311,7 +317,7 @@ export class Lab {
     return node as LabNode;
   }
 
-  /** Connects the two. `distribute` makes the VM a node, and returns its port. */
+  /** Connects the VM of `mix test` to `node`. `distribute` starts distribution in the VM and returns its port. */
   async joinTests(vm: Vm, node: LabNode, distribute: (identity: { name: string; cookie: string }) => Promise<number>): Promise<void> {
     const name = this.nameOf(0, 'a');
     await setClusterSize(this.run, vm, 2);
@@ -339,7 +345,7 @@ export class Lab {
     await this.closeFence();
   }
 
-  /** Call it when the application has first started. */
+  /** Closes the fence, after a grace period for clients that connect late. Call it after the application's first start. */
   async closeFence(): Promise<void> {
     if (!this.fence || this.fence.isClosed) return;
     await delay(plainBootTailMs);
@@ -356,9 +362,9 @@ export class Lab {
     await Promise.all(this.#nodes.map((node) => node.stop()));
   }
 
-  /** Runs `mix test` without its aliases, in the mirror, against the scratch databases. */
+  /** Runs `mix test` without its aliases, in the `Mirror` of the project, against the scratch databases. */
   mixTest(options: MixTestOptions): Promise<{ status: number | null; output: string }> {
-    // What is wrong with the configuration or the database explains why Mix has failed.
+    // If the database setup failed, throw its error instead: it explains why Mix failed.
     return this.project.exclusively(() => this.#mixTest(options)).finally(() => this.isolated);
   }
 

@@ -7,7 +7,10 @@ export interface Shard {
   readonly count: number;
 }
 
-/** By a hash of the id, so that the shards agree even if their lists differ. Consecutive `part`s of one id go to consecutive shards. */
+/**
+ * Assigns by a hash of the id, so that shards agree even if their scenario lists differ. Consecutive `part`s of one id go to consecutive
+ * shards.
+ */
 export function isInShard(id: string, shard: Shard | undefined, part = 0): boolean {
   return !shard || (createHash('sha256').update(id).digest().readUInt32BE() + part) % shard.count === shard.index - 1;
 }

@@ -1,12 +1,15 @@
 /** Writes Elixir source for race files and drill files. What the user typed stays as it is. */
 import { elixirString } from '../core/text/elixir';
 
-/** `KEYWORD expression` or `KEYWORD do … end`, as lines of a `race` or `drill` block. `name` is a first argument. */
+/**
+ * Returns the lines of `KEYWORD expression` or `KEYWORD do … end` for a `race` or `drill` block. `name`, if given, becomes the first
+ * argument.
+ */
 export function clause(keyword: string, source: string | undefined, name?: string): readonly string[] {
   const text = source?.trim();
   if (!text) return [];
   const head = name === undefined ? keyword : `${keyword} ${elixirString(name)}`;
-  // Only a plain call is sure to mean the same as the argument of a call without parentheses.
+  // Use the one-line form only for a simple remote call: other code may parse differently as an argument without parentheses.
   if (/^(?:[A-Z][\w.]*|:\w+)\.\w+[?!]?\([^\n;#()]*\)$/.test(text)) return [`  ${head}${name === undefined ? '' : ','} ${text}`];
   // Indentation would change a string that spans lines, unless it is a heredoc.
   const lines = text.replace(heredoc, '""').split('\n');
@@ -14,7 +17,7 @@ export function clause(keyword: string, source: string | undefined, name?: strin
   return [`  ${head} do`, indented, '  end'];
 }
 
-/** One that closes in the first column, and has no interpolation that spans lines. */
+/** Matches a heredoc that closes in the first column and has no multi-line interpolation. */
 const heredoc = /(?:~S)?"""\n(?:(?![^\n]*(?:"""|#\{[^}\n]*\n))[^\n]*\n)*"""/g;
 
 const closesItsQuotes = (line: string): boolean => !/["'~]/.test(line.replace(/"(?:[^"\\#]|\\.)*"|~[DTNU]\[[^[\]]*\]/g, ''));

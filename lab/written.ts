@@ -12,7 +12,7 @@ type Kind = 'race' | 'drill';
 
 const documents: Readonly<Record<Kind, string>> = { race: 'docs/lab.md', drill: 'docs/drill.md' };
 
-/** A file, absolute, and the line of the one race or drill in it to run. */
+/** An absolute file path, with an optional line that selects one race or drill in it. */
 export interface FileArgument {
   readonly file: string;
   readonly line?: number;
@@ -29,7 +29,7 @@ export type Parsed<Block> =
   | { readonly prelude: Text; readonly blocks: readonly Block[] }
   | { readonly error: string; readonly line: number };
 
-/** Told of a file that looks as if it should run, but has another name. */
+/** Called for a file that looks like a race or drill file but has the wrong extension. */
 export type OnMisnamed = (file: string) => void;
 
 /** The files in and below `test/netsplit`, also of the children of an umbrella. */
@@ -37,12 +37,12 @@ export function findFiles(kind: Kind, root: string, onMisnamed?: OnMisnamed): re
   const apps = path.resolve(root, appsPathOf(root) ?? 'apps');
   const projects = [root, ...entriesOf(apps).map((name) => path.join(apps, name))];
   const files = projects.flatMap((project) => filesIn(kind, path.join(project, 'test', 'netsplit'), onMisnamed));
-  // Before the project is copied and compiled.
+  // Fail early on an unreadable or oversized file, before the project is copied and compiled.
   for (const file of files) contentOf(kind, file, path.relative(root, file));
   return files;
 }
 
-/** The files in and below a directory. Of a Mix project's own directory, only those in it. */
+/** Finds the race or drill files in a directory, recursively unless it is the root of a Mix project. */
 export function filesIn(kind: Kind, directory: string, onMisnamed?: OnMisnamed): readonly string[] {
   const isProject = existsSync(path.join(directory, 'mix.exs'));
   const files = isProject ? visibleIn(directory) : filesBelow(directory, new Set());
@@ -72,7 +72,7 @@ function filesBelow(directory: string, seen: Set<string>): readonly string[] {
   seen.add(real);
   const fetched = ['node_modules', ...(existsSync(path.join(directory, 'mix.exs')) ? ['deps', '_build'] : [])];
   return visibleIn(directory).flatMap((file) => {
-    // A folder with the name of a file is refused when it is read.
+    // List a directory named like a race or drill file too: reading it later gives a clear error.
     if (/\.(?:race|drill)\.exs$/.test(file) || !existsSync(`${file}/`)) return [file];
     return fetched.includes(path.basename(file)) ? [] : filesBelow(file, seen);
   });
@@ -92,7 +92,7 @@ function contentOf(kind: Kind, file: string, shown: string): Buffer {
   }
 }
 
-/** The blocks that the argument selects. `shown` is the file's path from the root. */
+/** Parses a race or drill file, and returns the blocks that the argument selects. `shown` is the file's path relative to `root`. */
 export async function readWritten<Block extends { readonly name: string; readonly line: number }>(
   kind: Kind,
   root: string,

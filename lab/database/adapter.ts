@@ -1,11 +1,11 @@
-/** What the lab needs of each kind of database. */
+/** The interface that the lab's PostgreSQL and SQLite adapters implement. */
 import { excerpt, LabError } from '../error';
 import type { Run } from '../nodes/run';
 import { AgentError, type Vm } from '../nodes/vm';
 import type { Columns, Created, Row, Scratch, Table, Uncompared } from './database';
 import type { Group, Target } from './plan';
 
-/** Leads the connections of some Repos to their scratch database. */
+/** Redirects the connections of some Repos from their configured databases (`sources`) to a scratch database. */
 export interface Route {
   /** The Repo whose user created the database. */
   readonly owner: string;
@@ -16,17 +16,20 @@ export interface Route {
   readonly pool_limit?: number;
 }
 
-/** Reads and replaces what one scratch database holds. `Database` explains the members. */
+/** Reads and restores the contents of one scratch database. Most members are documented on `Database`. */
 export interface Part {
   readonly scratch: Scratch;
   readonly tables: readonly Table[];
   readonly created: readonly Created[];
-  /** Gives a range of ids to each table of the migrations, or to each that was added since. Returns the number of the next free range. */
+  /**
+   * Assigns an id range to each table that the migrations created, or to each table added since, starting at range number `first`. Returns
+   * the number of the next free range.
+   */
   moveIds(which: 'migrated' | 'added', first: number): Promise<number>;
   snapshot(): Promise<string>;
   /** Returns whether a type was dropped. */
   restore(snapshot: string): Promise<boolean>;
-  /** `snapshot` with the additions and the migration versions of `extended` too. */
+  /** Returns `snapshot` plus the added schema objects and the migration versions of the snapshot `extended`. */
   withSchemaOf(snapshot: string, extended: string): string;
   rows(): Promise<ReadonlyMap<string, readonly Row[]>>;
   columns(): Promise<Columns>;
@@ -41,7 +44,7 @@ export interface Empty {
   open(): Promise<Part>;
 }
 
-/** `keeper` is the VM that holds the lab's own connections, and removes the database when it halts. */
+/** Creates a scratch database. `keeper` is the VM that holds the lab's own connections, and removes the database when it halts. */
 export type Create<Scratch extends Empty> = (run: Run, keeper: Vm, group: Group) => Promise<Scratch>;
 
 export function routeOf(group: Group, database: string): Route {
@@ -50,7 +53,7 @@ export function routeOf(group: Group, database: string): Route {
   return { owner, repos, sources, scratch: { addresses: target.addresses, database } };
 }
 
-/** The route of the same database in another version of the project, which may have renamed either the Repo or the database. */
+/** Finds the route of the same database in another version of the project, which may have renamed either the Repo or the database. */
 export function counterpartOf({ repos, sources }: Route, others: readonly Route[]): Route | undefined {
   return (
     others.find((other) => other.repos.some((repo) => repos.includes(repo))) ??
@@ -60,7 +63,10 @@ export function counterpartOf({ repos, sources }: Route, others: readonly Route[
 
 export const versionsTablesOf = (group: Group): readonly string[] => group.map(({ versionsTable = 'schema_migrations' }) => versionsTable);
 
-/** Puts advice in front of what the agent raised. `shown` is `withFrames` where the user's code ran. */
+/**
+ * Returns a `catch` handler that rethrows an `AgentError` as a `LabError` that starts with advice. Pass `withFrames` to include the stack
+ * trace if the user's code ran.
+ */
 export function explain(advice: (reason: string) => string, shown: 'message' | 'withFrames' = 'message'): (error: unknown) => never {
   return (error) => {
     throw error instanceof AgentError ? new LabError(`${advice(error.message)}${excerpt(error[shown])}`) : error;

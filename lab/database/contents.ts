@@ -4,7 +4,7 @@ import type { Columns, Created, Database, Row, Scratch, Snapshot, Table, Uncompa
 
 export class ScratchDatabases implements Database {
   initial: Snapshot = {};
-  /** How many id ranges the tables of the migrations take. */
+  /** The number of id ranges assigned to tables that the migrations created. */
   #ranges = 0;
   /** The state after the last `extend`. */
   #extended: Snapshot = {};
@@ -14,7 +14,7 @@ export class ScratchDatabases implements Database {
     readonly isEmbedded: boolean,
   ) {}
 
-  /** Call it after the migrations. `initial` stands in for the rows that they wrote. */
+  /** Call it after the migrations. If given, `initial` is used as the initial state instead of the rows that the migrations wrote. */
   static async open(databases: readonly Empty[], isEmbedded: boolean, initial?: Snapshot): Promise<Database> {
     const opened = new ScratchDatabases(await Promise.all(databases.map((database) => database.open())), isEmbedded);
     for (const part of opened.parts) opened.#ranges = await part.moveIds('migrated', opened.#ranges);

@@ -1,6 +1,9 @@
-/** What the rest of the lab sees of the scratch databases. */
+/** The interface through which the rest of the lab uses the scratch databases. */
 
-/** The rows, the sequences and what was created after the migrations, of each scratch database, by `Scratch.id`. Plain data, valid in any run with the same migrations. */
+/**
+ * The serialized state of each scratch database, by `Scratch.id`: rows, sequences and objects created after the migrations. Valid in any
+ * run with the same migrations.
+ */
 export type Snapshot = Readonly<Record<string, string>>;
 
 /** Column values as text: JSON for arrays and composite values, `null` for NULL. */
@@ -15,12 +18,12 @@ export interface Table {
   readonly unbounded?: readonly string[];
 }
 
-/** The columns of each table, in order; `null` stands for a generated one. */
+/** The columns of each table, in order. A generated column is `null`. */
 export type Columns = Readonly<Record<string, readonly (Column | null)[]>>;
 
 export interface Column {
   readonly name: string;
-  /** Of a domain, its base type. In SQLite, the type of its field in an Ecto schema, or empty. */
+  /** The SQL type, or the base type for a domain. In SQLite, the type of the column's field in an Ecto schema, or empty. */
   readonly type: string;
   /** The unique indexes that include the column. The primary key may be missing. */
   readonly unique?: readonly string[];
@@ -32,50 +35,53 @@ export interface Created {
   readonly table: string | null;
 }
 
-/** What can be written, but is neither compared nor restored. */
+/** A relation that the application can write to, but that the lab neither compares nor restores. */
 export interface Uncompared {
   readonly name: string;
   /** Such as `materialized view`. */
   readonly kind: string;
-  /** It differs after a write. `undefined` if the table cannot be read. */
+  /** A token that changes when the table is written to. `undefined` if the table cannot be read. */
   readonly version: string | undefined;
 }
 
 /** One scratch database. Repos that are configured for the same database share it. */
 export interface Scratch {
-  /** The first of its Repos, such as `Shop.Repo`. */
+  /** The name of the first Repo that uses the database, such as `Shop.Repo`. */
   readonly id: string;
   readonly repos: readonly string[];
-  /** Its name on the server, or its file. */
+  /** The database name in PostgreSQL, or the file path in SQLite. */
   readonly name: string;
-  /** A query without parameters that returns one text value, this database's part of a `Snapshot`. It also works in a sandboxed test. In SQLite it returns the text of such a query. */
+  /**
+   * A query without parameters that returns this database's entry of a `Snapshot` as one text value. Also works in a sandboxed test. In
+   * SQLite it returns the SQL of such a query, which must be run in turn.
+   */
   readonly snapshotQuery: string;
 }
 
 export interface Database {
   readonly scratches: readonly Scratch[];
-  /** SQLite: the database belongs to one node, and has one writer at a time. */
+  /** True for SQLite, where the database belongs to one node and has one writer at a time. */
   readonly isEmbedded: boolean;
-  /** As of the last `rows`, `restore` or `adopt`. Without the table of migration versions. */
+  /** The tables as of the last call of `rows`, `restore` or `adopt`, except the table of migration versions. */
   readonly tables: readonly Table[];
-  /** Likewise. The oldest come first. */
+  /** The schemas and tables created after the migrations, oldest first. Refreshed together with `tables`. */
   readonly created: readonly Created[];
   /** The state after the migrations, with the rows that they wrote. */
   readonly initial: Snapshot;
   snapshot(): Promise<Snapshot>;
   /**
-   * Replaces all rows and sequences, without firing triggers, and drops or creates what was added after the migrations. A database that the snapshot
-   * lacks gets its initial state. After `droppedTypes`, the statements that the application has prepared may fail.
+   * Replaces all rows and sequences without firing triggers, and drops or recreates objects added after the migrations. A database missing
+   * from the snapshot gets its initial state. If `droppedTypes` is true, the application's prepared statements may fail.
    */
   restore(snapshot: Snapshot): Promise<{ readonly droppedTypes: boolean }>;
   /**
-   * Runs `up` on the initial rows. What it adds to the schema, such as an index, stays through every `restore`.
-   * Returns a function that takes it away again, with `down` if that succeeds.
+   * Runs the migration `up` on the initial rows. The objects that it adds, such as an index, survive every `restore`. Returns a function
+   * that reverts it by running `down`. If `down` fails, the next `restore` drops the objects.
    */
   extend(up: () => Promise<unknown>, down: () => Promise<unknown>): Promise<() => Promise<void>>;
   /** Gives id ranges to the tables that were created after the migrations. */
   adopt(): Promise<void>;
-  /** By `Scratch.id`, and by the names that tables have in a snapshot. */
+  /** Returns the columns by `Scratch.id`, then by table name as written in a snapshot. */
   columns(): Promise<Readonly<Record<string, Columns>>>;
   uncompared(): Promise<readonly Uncompared[]>;
   /** The committed rows of each table that has any, in no particular order. */

@@ -1,4 +1,4 @@
-/** Gives the schemas and tables that a scenario creates the same names in each of its runs, although a tenant's may be random. */
+/** Normalizes the names of schemas and tables that a scenario creates, so that its runs compare equal even if a tenant's name is random. */
 import type { Created } from './database';
 
 /** Renames the schemas and tables in the name of a table or the label of a step. */
@@ -7,8 +7,8 @@ export type Rename = (text: string) => string;
 const partOf = ({ schema, table }: Created) => table ?? schema;
 
 /**
- * A setup creates its objects in one order, so each gets the name that it had in the `first` run. The order of the calls differs between runs, so
- * in the names that they chose, each word with a digit becomes `*`.
+ * A setup always creates its objects in the same order, so each is mapped by position to its name in the `first` run. The calls run in
+ * varying order, so in the names of their objects each word with a digit becomes `*` instead.
  */
 export function stableNames(first: readonly Created[], afterSetup: readonly Created[], afterCalls: readonly Created[]): Rename {
   const [original, current] = [first.map(partOf), afterSetup.map(partOf)];

@@ -1,4 +1,4 @@
-/** Creates and migrates the scratch databases, and guards each VM that runs the user's code. */
+/** Creates and migrates the scratch databases, and keeps each VM that runs the user's code from connecting to any other database. */
 import { existsSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import path from 'node:path';
@@ -36,41 +36,49 @@ export interface Copy extends Pick<Isolation, 'guard'> {
   readonly routes: readonly Route[];
   /** Runs the pending migrations in a VM of their own. Returns why they failed, if they did. */
   migrate(): Promise<string | undefined>;
-  /** The server processes that hold an advisory lock. */
+  /** Returns the pids of the PostgreSQL backends that hold an advisory lock. */
   lockingSessions(): Promise<readonly number[]>;
-  /** Call it when its nodes have ended. */
+  /** Drops the copied databases. Call it after the nodes that use them have stopped. */
   drop(): Promise<void>;
 }
 
-/** The migrated scratch databases, for clusters that each need their own. */
+/** The migrated scratch databases, used as a template so that each cluster gets its own copy. */
 export interface Template {
   readonly repos: number;
-  /** How many more connections the fullest server accepted after the migrations. */
+  /** The lowest number of free connection slots on any of the servers, measured after the migrations. */
   readonly freeConnections: number;
-  /** A database that `former` has is shared with it, as that version has migrated it. */
+  /**
+   * Copies the databases. Any that `former`, the copy of an earlier project version, already has is shared instead, with that version's
+   * schema.
+   */
   copy(poolLimit: number, former?: Copy): Promise<Copy>;
 }
 
-/** To the database servers. */
+/** Connection usage on the database servers. */
 export interface Connections {
-  /** How many two nodes and the lab take. */
+  /** The number of connections that two nodes and the lab use. */
   readonly own: number;
-  /** How many more the fullest server accepts. */
+  /** The lowest number of free connection slots on any of the servers. */
   readonly free: number;
 }
 
 export interface Isolation {
   connections?(): Promise<Connections>;
   readonly template?: Template;
-  /** Runs a migration that the project does not have, at `file` from its root. Returns a function that reverts it. */
+  /** Runs `text` as a new migration at `file`, which is relative to the project root. Returns a function that reverts it. */
   addMigration?(file: string, text: string): Promise<() => Promise<void>>;
   /** `undefined` if the project configures no Ecto Repo. */
   readonly database: Database | undefined;
-  /** Call it before the VM starts the application. A refused connection ends the run; in `mix test` it only fails there. */
+  /**
+   * Redirects the VM's connections to the scratch databases and refuses others. Call it before the application starts. A refused connection
+   * aborts the run, except in `mix test`, where only that connection fails.
+   */
   guard(vm: Vm, kind: 'node' | 'mix test'): Promise<void>;
 }
 
-/** The VM that this starts drops the databases when its control channel closes, so also after `kill -9`. */
+/**
+ * Creates and migrates the scratch databases from a separate VM. That VM drops them when its control channel closes, even after `kill -9`.
+ */
 export async function isolateDatabases(
   run: Run,
   project: Project,
@@ -152,7 +160,7 @@ async function addMigration(database: Database, project: Project, keeper: Vm, gr
           .steps.filter(({ paths }) => paths.some((each) => path.resolve(project.root, each) === directory))
           .map(({ prefix }) => ({ repo: repo.name, prefix })),
       )
-      // Repos of one database share its table of versions.
+      // Repos that share a database also share its table of migration versions, so run once per prefix.
       .filter(({ prefix }, index, all) => all.findIndex((other) => other.prefix === prefix) === index),
   );
   if (steps.length === 0) throw new LabError(`no Repo runs the migrations in ${path.dirname(file)}.`);
@@ -179,7 +187,7 @@ async function migrateAll(run: Run, project: Project, keeper: Vm, groups: readon
         .catch(explain((reason) => needsLoader ?? migrationAdvice(repo.name, reason, project.mixEnv), 'withFrames'));
       if (needsLoader && !migrated.found) throw new LabError(needsLoader);
       if (missing) run.progress(`${unloaded}. Its tables come from the migrations alone.`);
-      // A further Repo of a database needs no migrations of its own.
+      // Do not warn about missing migrations if another Repo has already migrated this database.
       if (migrated.found || !isMigrated) for (const note of migrationNotes(plan, migrated)) run.progress(note);
       isMigrated ||= migrated.found;
     }

@@ -1,4 +1,4 @@
-/** The connections of a cluster's nodes to their database servers, of which one node's can be cut. */
+/** Relays the database connections of a cluster's nodes, so that a drill can cut one node off from its database. */
 import path from 'node:path';
 import type { EventOf } from '../history/drill';
 import type { LabNode } from '../nodes/node';
@@ -13,7 +13,7 @@ const session = event<number>('database_session');
 
 export class DatabaseLinks {
   readonly #relay = new Relay();
-  /** The node of each server process. */
+  /** Node labels by PostgreSQL backend pid. */
   readonly #sessions = new Map<number, string>();
 
   constructor(private readonly run: Run) {}
@@ -32,11 +32,11 @@ export class DatabaseLinks {
     const server = `${host}:${port}`;
     this.#relay.route(server, port === 0 ? { path: host } : { host, port, autoSelectFamily: true });
     if (port !== 0) return { host: '127.0.0.1', port: await this.#relay.port(label, server) };
-    // The server trusts the user behind a Unix socket, and a port would be open to the machine's other users.
+    // Relay a Unix socket through a Unix socket: the server trusts the connecting user, and a TCP port would be open to every local user.
     return { host: await this.#relay.socket(label, server, () => path.join(this.run.temporaryDirectory(), 'database')), port };
   }
 
-  /** The node learns that its connections were `closed` only when they are `open` again. */
+  /** Sets the state of a node's database link. The node notices `closed` connections only once the link is `open` again. */
   set(label: string, state: EventOf<'database'>['state']): void {
     this.#relay.set(state === 'open' ? 'open' : 'silent', [[label]]);
     if (state === 'closed') this.#relay.abandonSilent();

@@ -1,4 +1,4 @@
-/** Decides how a Repo gets its schema: as the project's aliases do it. */
+/** Plans how to migrate a Repo, following the project's Mix aliases. */
 import path from 'node:path';
 import type { Aliases } from '../nodes/aliases';
 import type { Repo } from './plan';
@@ -14,7 +14,7 @@ export interface MigrationPlan {
   readonly repo: string;
   /** The Repo's directory in the sources. */
   readonly priv: string;
-  /** If an alias runs `ecto.load`: where it runs, and its `--dump-path`. */
+  /** Set if an alias runs `ecto.load`: the task's working directory and its `--dump-path`. */
   readonly structure: { readonly directory: string; readonly file: string | null } | null;
   readonly steps: readonly Step[];
 }
@@ -22,11 +22,11 @@ export interface MigrationPlan {
 type Words = readonly string[];
 type Project = Aliases['projects'][number];
 
-/** The tasks in one entry of an alias, also behind `do` and `cmd`. */
+/** Splits one entry of an alias into Mix tasks, including those nested in `do` and `cmd`. */
 function tasksIn(words: Words): readonly Words[] {
   if (words[0] !== 'do' && words[0] !== 'cmd') return [words];
   const tasks: string[][] = [[]];
-  // A quoted command line is one word.
+  // A quoted command line arrives as one word, so split it.
   const rest = words[0] === 'cmd' && words.length === 2 ? (words[1] ?? '').split(/\s+/) : words.slice(1);
   for (const word of rest) {
     if (!['+', '&&', ','].includes(word)) tasks.at(-1)?.push(word.replace(/,$/, ''));
@@ -38,7 +38,10 @@ function tasksIn(words: Words): readonly Words[] {
   });
 }
 
-/** The tasks that `mix NAME …` runs. As in Mix, an alias's own name in it is the task, which then gets the arguments; otherwise its last task does. */
+/**
+ * Expands `mix NAME …` to the tasks that it runs. As in Mix, an alias that names itself runs the original task, which gets the arguments.
+ * Otherwise its last task gets them.
+ */
 function expand(aliases: Project['aliases'], [name = '', ...args]: Words, open: readonly string[] = []): readonly Words[] {
   const tasks = Object.hasOwn(aliases, name) && !open.includes(name) ? aliases[name]?.flatMap(tasksIn) : undefined;
   if (!tasks) return [[name, ...args]];
@@ -56,7 +59,7 @@ function valuesOf(words: Words, ...flags: readonly string[]): readonly string[] 
 
 const setupAliases = ['ecto.setup', 'setup', 'ecto.reset'];
 
-/** `isFirst`: no other Repo of its database has been migrated. */
+/** `isFirst` means that no other Repo has migrated this Repo's database yet. */
 export function planMigrations(repo: Repo, { projects, directories }: Aliases, mixEnv: string, isFirst: boolean): MigrationPlan {
   const directoryOf = (application: string | null | undefined) =>
     application && Object.hasOwn(directories, application) ? (directories[application] ?? '.') : '.';
@@ -78,7 +81,8 @@ export function planMigrations(repo: Repo, { projects, directories }: Aliases, m
         const paths = valuesOf(words, '--migrations-path').map((file) => path.normalize(`${located(file)}/.`));
         return { paths: paths.length > 0 ? paths : standard.paths, prefix: valuesOf(words, '--prefix').at(-1) ?? null };
       });
-    // Another alias may be for data or for tenants. It counts only if it starts from an empty database, or includes the usual migrations.
+    // An alias outside `preferred` may migrate only data or tenants. Use it only if it creates the database or includes the default
+    // migrations.
     const isWhole = (name: string) =>
       name === 'ecto.migrate' ||
       runs(name, 'ecto.create').length > 0 ||
@@ -97,7 +101,7 @@ export function planMigrations(repo: Repo, { projects, directories }: Aliases, m
   });
 
   const all = found.flatMap(({ steps }) => steps);
-  // The versions of several directories may interleave, so a directory that a wider step has does not run alone.
+  // Drop a step whose directories another step covers: migration versions may interleave across directories, so they must run together.
   const steps = all.filter((step, index) => !all.some((other, at) => covers(other, step) && (at < index || !covers(step, other))));
   return {
     repo: repo.name,
@@ -109,9 +113,9 @@ export function planMigrations(repo: Repo, { projects, directories }: Aliases, m
 
 const covers = (step: Step, other: Step) => step.prefix === other.prefix && other.paths.every((file) => step.paths.includes(file));
 
-/** What `Netsplit.Database.Migrations.run/1` reports. */
+/** The result of `Netsplit.Database.Migrations.run/1`. */
 export interface Migrated {
-  /** Whether a structure was loaded or a migration found. */
+  /** Whether a structure dump was loaded or any migration was found. */
   readonly found: boolean;
   /** The planned directories without migrations. */
   readonly empty: readonly string[];

@@ -8,25 +8,25 @@ export interface Address {
   readonly port: number;
 }
 
-/** A file of SQLite has no address, and its `database` is its real path, or `:memory:`. */
+/** The database that a Repo connects to. For SQLite, `addresses` is empty and `database` is the file's real path or `:memory:`. */
 export interface Target {
   readonly addresses: readonly Address[];
   readonly database: string | null;
 }
 
-/** What `Netsplit.Database.repos/1` reports. */
+/** One Repo as returned by `Netsplit.Database.repos/1`. */
 export interface Repo {
   readonly name: string;
   readonly adapter: string;
   /** Whether it is in `:ecto_repos`. */
   readonly listed: boolean;
-  /** The applications that list it. */
+  /** The applications whose `:ecto_repos` contain the Repo. */
   readonly listedBy: readonly string[];
-  /** Why its configuration cannot be read; the other fields are then missing. */
+  /** The error from reading the Repo's configuration. If set, the fields below are missing. */
   readonly error?: string;
   /** Whether its configuration names a database. */
   readonly configured?: boolean;
-  /** Its `:otp_app`, and its directory in that application. */
+  /** The Repo's `:otp_app`. `priv` is the Repo's directory within that application. */
   readonly application?: string;
   readonly priv?: string;
   readonly readOnly?: boolean;
@@ -47,7 +47,7 @@ export function serverOf({ addresses }: Target): string {
   return addresses.map(({ host, port }) => (port === 0 ? host : `${host}:${port}`)).join(', ');
 }
 
-/** `localhost` and `127.0.0.1` are one server. */
+/** Returns a key that identifies the database. `localhost`, `127.0.0.1` and `::1` count as one server. */
 function keyOf({ addresses, database }: Target): string {
   return JSON.stringify([
     database,
@@ -62,7 +62,7 @@ export function unsupportedAdapter(repo: string, adapter: string): LabError {
   );
 }
 
-/** `allowedHosts` are the servers off this machine that the user has named. */
+/** Groups the Repos by scratch database. `allowedHosts` are the remote servers that the user has allowed. */
 export function planDatabases(repos: readonly Repo[], allowedHosts: readonly string[]): readonly Group[] {
   const used: UsedRepo[] = [];
   for (const repo of repos) {
@@ -88,7 +88,7 @@ export function planDatabases(repos: readonly Repo[], allowedHosts: readonly str
     // A replica must see its primary's rows.
     const isReplica = repo.readOnly && !groups.has(keyOf(repo.target));
     const primary = isReplica ? primaries.find(({ target }) => target.database === repo.target.database) : undefined;
-    // Each Repo in memory has a database of its own.
+    // Each `:memory:` Repo has its own database.
     const key = repo.target.database === ':memory:' ? repo.name : keyOf((primary ?? repo).target);
     const group = groups.get(key);
     if (group) group.push(repo);

@@ -1,8 +1,11 @@
-/** Makes ids recognisable whose counter could not be moved. */
+/** Maps ids into the lab's id ranges for tables whose sequence could not be moved there. */
 import { idRange } from '../history/ids';
 import type { Row, Table } from './database';
 
-/** Ids are recognised by their range. Those of the `unmoved` tables have none, so they get one here, from the end. */
+/**
+ * The lab recognises ids by their range. This shifts the ids of the `unmoved` tables, and foreign keys to them, into ranges allocated from
+ * the end of `idRange`.
+ */
 export function withIdsInRange({ name, primaryKey, foreignKeys }: Table, rows: readonly Row[], unmoved: readonly string[]): readonly Row[] {
   const shifts = [{ columns: primaryKey, table: name }, ...foreignKeys].flatMap(({ columns: [column, ...more], table }) =>
     column !== undefined && more.length === 0 && unmoved.includes(table)

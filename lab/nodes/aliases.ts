@@ -1,10 +1,13 @@
-/** What `Netsplit.Database.Aliases.read/0` reports. */
+/** The project's Mix aliases, as returned by `Netsplit.Database.Aliases.read/0`. */
 export interface Aliases {
-  /** The root first, then the children of an umbrella. A task is its words. The root of an umbrella has no application. */
+  /**
+   * The root project, then the umbrella's children. Each task of an alias is split into words. `application` is `null` for an umbrella
+   * root.
+   */
   readonly projects: readonly {
     readonly application: string | null;
     readonly aliases: Readonly<Record<string, readonly (readonly string[])[]>>;
   }[];
-  /** The sources of the children and the dependencies: relative to the root, or absolute outside it. */
+  /** The source directory of each umbrella child and dependency: relative to the project root, or absolute if outside it. */
   readonly directories: Readonly<Record<string, string>>;
 }

@@ -1,4 +1,4 @@
-/** The chunks of a compiled module. */
+/** Reads and writes the chunks of a `.beam` file. */
 import { inflateSync } from 'node:zlib';
 
 export type Chunks = ReadonlyMap<string, Buffer>;
@@ -26,7 +26,7 @@ export function beamOf(chunks: Chunks): Buffer {
   return framed('FOR1', Buffer.concat([Buffer.from('BEAM'), ...[...chunks].map(([name, content]) => framed(name, content))]));
 }
 
-/** Its literals, and the strings that it builds binaries from. */
+/** Returns a module's string table followed by its uncompressed literal table. */
 export function constantsOf(chunks: Chunks): Buffer {
   const [strings = Buffer.alloc(0), literals = Buffer.alloc(4)] = [chunks.get('StrT'), chunks.get('LitT')];
   // Since OTP 28 the literals are not compressed, and their size is given as 0.

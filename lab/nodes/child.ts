@@ -9,7 +9,9 @@ export interface Command {
   readonly args: readonly string[];
   readonly cwd: string;
   readonly env: Environment;
-  /** Copies of the user's files. They are removed from the paths that a VM reports, which leaves the real ones. */
+  /**
+   * The root directories of copies of the user's files. Stripping these prefixes from a path that a VM reports gives the user's real path.
+   */
   readonly trees?: readonly string[];
   /** Receives standard output and standard error as they arrive. */
   readonly onOutput?: ((text: string) => void) | undefined;
@@ -20,17 +22,17 @@ export interface Child {
   readonly process: ChildProcess;
   /** The exit status: 127 if the program is missing, `null` after a signal. */
   readonly exited: Promise<number | null>;
-  /** The end of its output. */
+  /** Returns the last `maxOutput` characters of stdout and stderr. */
   output(): string;
-  /** Kills its process group. */
+  /** Kills the child's process group. */
   kill(): void;
 }
 
 const maxOutput = 64 * 1024;
 
 /**
- * The kernel closes descriptor 5 when this process ends, and the watchdog then kills the group. It first gives the agent five seconds to drop its
- * databases and to stop the programs that its VM started, which have groups of their own. A frozen VM is woken for that.
+ * A shell wrapper that kills the child's process group when this process exits, which closes descriptor 5. It first resumes a suspended VM
+ * and waits up to five seconds, so that the agent can drop its databases and stop the VM's own subprocesses, which are in other groups.
  */
 const watchdog = `
   (read _ <&5; kill -CONT $$; i=0; while [ $((i += 1)) -le 50 ] && kill -0 $$; do sleep 0.1; done; kill -9 0) >/dev/null 2>&1 3>&- 4>&- &
@@ -59,7 +61,7 @@ export function startChild({ program, args, cwd, env, onOutput }: Command): Chil
       onOutput?.(text);
     });
   }
-  // Writing to a child that has ended is reported by `exited`.
+  // Ignore errors from writing to a dead child: `exited` reports its end.
   for (const stream of child.stdio) stream?.on('error', () => {});
 
   let killed = false;

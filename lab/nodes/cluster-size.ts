@@ -9,10 +9,10 @@ const putSize = request<{ size: string }, null>('Netsplit.Cluster', 'put_size');
 
 export const clusterSizeOf = (run: Run, nodes: number): string => run.env.CLUSTER_SIZE || String(nodes);
 
-/** For a running VM that becomes part of another cluster. */
+/** Updates `CLUSTER_SIZE` in a running VM that joins another cluster. */
 export const setClusterSize = (run: Run, vm: Vm, nodes: number): Promise<null> => vm.call(putSize, { size: clusterSizeOf(run, nodes) });
 
-/** A pass says nothing about a deployment that lacks the variable, so the report names it if the project reads it. */
+/** Adds a note to the report if the project reads `CLUSTER_SIZE`: a pass does not hold for a deployment that lacks the variable. */
 export function noticeClusterSize(run: Run, project: Project): void {
   if (!run.env.CLUSTER_SIZE && /["']CLUSTER_SIZE["']/.test(sourcesOf(project)))
     run.notice('The lab sets CLUSTER_SIZE to the number of nodes in each cluster. Set it in your deployment too.');

@@ -1,4 +1,4 @@
-/** Writes listed files into a tree. The work is done off the main thread, which carries the relays of a drill. */
+/** Copies listed files under a root directory. Uses async I/O, because the main thread runs the network relays of a drill. */
 import { constants } from 'node:fs';
 import { copyFile, mkdir, symlink, utimes } from 'node:fs/promises';
 import { type Entry, unreadable } from './listing';
@@ -8,13 +8,13 @@ import { outOf } from './paths';
 const parallel = 4;
 
 export interface Trees {
-  /** Empty for the real files. */
+  /** The path prefix to copy from. Empty to copy the user's own files. */
   readonly from: string;
   readonly to: string;
   readonly signal: AbortSignal;
 }
 
-/** `entries` have real paths. A link leads into `to`, wherever it led before, so no write passes through it. */
+/** `entries` are keyed by the user's real paths. Every symlink is retargeted into `to`, so that no write escapes the copy. */
 export async function copyEntries(entries: Iterable<readonly [string, Entry]>, { from, to, signal }: Trees): Promise<void> {
   const pending: (() => Promise<void>)[] = [];
   for (const [file, entry] of entries) {

@@ -1,4 +1,4 @@
-/** Directories that belong to a live process: the temporary one of a run, and locks. What a dead process left is removed. */
+/** Run directories and lock files, each owned by a process. Those left by a dead process are removed. */
 import { createHash } from 'node:crypto';
 import { lstatSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, readlinkSync, realpathSync, rmSync, symlinkSync } from 'node:fs';
 import { hostname, uptime } from 'node:os';
@@ -29,7 +29,7 @@ function linkTarget(link: string): string | undefined {
   }
 }
 
-/** A process id means something only on its host and in its namespace, and containers can share directories. */
+/** Identifies the host and pid namespace. A pid is meaningful only within them, and containers can share directories. */
 const machine = () => digest(hostname(), linkTarget('/proc/self/ns/pid') ?? '').slice(0, 8);
 const owner = () => `${machine()}-${process.pid}`;
 
@@ -45,7 +45,10 @@ function isDead(name: string): boolean {
 }
 
 const prefix = 'netsplit-run-';
-/** For a directory under another host name, whose process cannot be checked. A laptop often takes its name from the network. */
+/**
+ * The age at which to remove a run directory from another hostname, whose owner cannot be checked. A laptop's hostname often changes with
+ * the network.
+ */
 const abandonedAfterMs = 24 * 3600 * 1000;
 
 /** Creates a directory in `parent` that only the user can read, and removes those of dead runs. */
@@ -62,7 +65,7 @@ export function createRunDirectory(parent: string): string {
   return realpathSync(mkdtempSync(path.join(parent, `${prefix}${owner()}-`)));
 }
 
-/** The boot and the moment at which a process started, which tell it from a later one with its id. Only Linux shows them. */
+/** Hashes the boot id and the start time of a process, to detect pid reuse. Returns `undefined` outside Linux or if the process is gone. */
 function startOf(pid: number): string | undefined {
   try {
     const stat = readFileSync(`/proc/${pid}/stat`, 'utf8');
@@ -76,7 +79,7 @@ function startOf(pid: number): string | undefined {
 
 function isHeld(holder: string, sinceMs: number): boolean {
   const [host, pid, start] = holder.split('-');
-  // A lock from another container cannot be checked, and a restored CI cache may hold one.
+  // Treat a lock from another machine or container as stale: it cannot be checked, and a restored CI cache may contain one.
   if (host !== machine() || isDead(holder)) return false;
   const present = start === undefined ? undefined : startOf(Number(pid));
   return present === undefined ? sinceMs > Date.now() - (uptime() + 1) * 1000 : present === start;
@@ -93,13 +96,13 @@ export function tryLock(file: string): boolean {
   }
   const holder = linkTarget(file);
   const stat = lstatSync(file, { throwIfNoEntry: false });
-  // What is no link was left by a tool that copied the cache.
+  // A lock that is not a symlink is stale: a tool that copied the cache left it.
   if (!stat || (stat.isSymbolicLink() && (holder === undefined || isHeld(holder, stat.mtimeMs)))) return false;
   remove(file);
   return tryLock(file);
 }
 
-/** Runs `work` while no other run holds the lock `file`. `onWait` gets the holder and the lock in words. */
+/** Runs `work` while holding the lock `file`. After a second of waiting, calls `onWait` with a message that names the holder. */
 export async function withLock<T>(file: string, signal: AbortSignal, onWait: (holder: string) => void, work: () => Promise<T>): Promise<T> {
   for (let tries = 0; ; tries++) {
     signal.throwIfAborted();

@@ -10,7 +10,7 @@ import type { Run } from './run';
 export interface Elixir {
   readonly elixir: string;
   readonly otp: string;
-  /** The program itself: a version manager's shim would depend on the working directory. */
+  /** The path of the real `erl` executable. A version manager's shim would depend on the working directory. */
   readonly erl: string;
   /** The directory of Elixir's own applications. */
   readonly libraries: string;
@@ -19,7 +19,7 @@ export interface Elixir {
 const probe = String.raw`IO.puts(Enum.join(["\nnetsplit", System.version(), System.otp_release(), :code.root_dir(), :code.lib_dir(:elixir)], "\t"))`;
 const required = 'Elixir 1.14 or later on Erlang/OTP 25 or later';
 
-/** Asking takes the start of a VM, so the answer is kept while it can only be the same: the PATH has the programs themselves, unchanged. */
+/** Detection starts a VM, so the result is cached, but only if the PATH leads to the real executables rather than to shims. */
 export async function findElixir(run: Run, root: string): Promise<Elixir> {
   const programs = ['elixir', 'erl'].map((name) => onPath(name, run.env, root));
   const file = path.join(run.cache, 'elixirs', `${digest(JSON.stringify(programs))}.json`);
@@ -55,13 +55,16 @@ function onPath(name: string, env: Environment, cwd: string): string | undefined
       accessSync(file, constants.X_OK);
       return realpathSync(file);
     } catch {
-      // A later directory may have it.
+      // Not here: try the next directory on the PATH.
     }
   }
   return undefined;
 }
 
-/** Changes with an upgrade in place, and with the variables that can keep a VM from starting. */
+/**
+ * Returns a cache validator that changes after an in-place upgrade, or with the `ERL_*` and `ELIXIR_*` variables, which can keep a VM from
+ * starting.
+ */
 function stampOf(found: Elixir, env: Environment): string {
   const files = [...programsOf(found), path.join(found.libraries, 'elixir/ebin/elixir.app'), path.resolve(found.erl, '../../releases')];
   const variables = Object.entries(env).filter(([name]) => /^(?:ERL|ELIXIR)_/.test(name));
@@ -82,6 +85,6 @@ function keep(file: string, found: Elixir, env: Environment): void {
     mkdirSync(path.dirname(file), { recursive: true, mode: 0o700 });
     writeFileSync(file, JSON.stringify({ stamp: stampOf(found, env), found }));
   } catch {
-    // The next run asks again.
+    // Caching is optional: the next run detects Elixir again.
   }
 }

@@ -1,4 +1,4 @@
-/** Turns the errors of an application that does not boot into a cause and a remedy. */
+/** Turns the errors of an application that does not boot into a cause and advice. */
 import { excerpt, LabError } from '../error';
 
 /** Recognises the message of `System.fetch_env!/1`, and the one that Phoenix generates in `runtime.exs`. */
@@ -43,7 +43,7 @@ export function nodeNamesError(names: readonly string[]): LabError {
   );
 }
 
-/** Like `nodeNamesError`, where `--nodes` sets the size. `own` are the names of the cluster's nodes, in order. */
+/** Like `nodeNamesError`, but for drills, where `--nodes` sets the cluster size. `own` are the names of the cluster's nodes, in order. */
 export function missingNodesError(names: readonly string[], own: readonly string[]): LabError {
   const host = own[0]?.split('@')[1];
   const defaults = [...'abcdefghi'].map((label) => `${label}@${host}`);
@@ -58,14 +58,14 @@ export function missingNodesError(names: readonly string[], own: readonly string
   );
 }
 
-/** A full or read-only disk is the user's to fix. Any other error is returned as it is. */
+/** Converts a file system error, such as a full or read-only disk, to a `LabError` with advice. Returns other errors unchanged. */
 export function diskError(error: unknown): unknown {
   const { code = '', message = '' } = (error ?? {}) as Partial<NodeJS.ErrnoException>;
   if (!['ENOSPC', 'EDQUOT', 'EROFS', 'EACCES', 'ENOTDIR'].includes(code)) return error;
   return cannotWrite(message);
 }
 
-/** The error for a compiler whose output says that the disk is full. */
+/** Returns an error if the compiler's output reports a full disk. */
 export function fullDiskIn(output: string): LabError | undefined {
   const [cause] = /no space left on device|dis[ck] quota exceeded|\b(?:enospc|edquot)\b/i.exec(output) ?? [];
   return cause === undefined ? undefined : cannotWrite(cause);

@@ -1,4 +1,7 @@
-/** Keeps a cluster's nodes from new connections, programs and files outside their copies. `Netsplit.Fence` does that in each node. */
+/**
+ * Stops a cluster's nodes from opening connections, starting programs and writing outside their working copies. `Netsplit.Fence` enforces
+ * this in each node.
+ */
 import path from 'node:path';
 import { metText } from '../history/fence';
 import type { Project } from './project';
@@ -7,13 +10,13 @@ import type { Run } from './run';
 import type { Vm } from './vm';
 import type { WorkingCopy } from './working-copy';
 
-/** How often a plain boot reaches each target, such as `connect to 127.0.0.1:6379`. */
+/** How many times a boot accessed each target before the fence closed. A target is text such as `connect to 127.0.0.1:6379`. */
 type Needs = ReadonlyMap<string, number>;
 
 interface Settings {
   readonly writable: readonly string[];
   readonly journal: string;
-  /** `null` while boots are plain. */
+  /** The accesses that later boots may repeat. `null` while the fence is still open. */
   readonly needs: Needs | null;
   readonly passed: readonly string[];
   readonly isMadeUp: boolean;
@@ -25,22 +28,25 @@ const needed = event<{ target: string; count: number }>('fence_needed');
 const passed = event<string>('fence_passed');
 const met = event<{ target: string; isBoot: boolean }>('fence_met');
 
-/** Clients connect after the application has started. */
+/** How long the fence stays open after startup, because client libraries connect after the application has started. */
 export const plainBootTailMs = 500;
 
 export class Fence {
-  /** Is told each refusal. With `isBoot`, no call was its cause. */
+  /** Called for each access that the fence blocks. `isBoot` means that the boot caused it rather than a call. */
   onMet: (node: string, target: string, isBoot: boolean) => void = () => {};
   readonly #needs = new Map<string, number>();
-  /** Clients retry. */
+  /** Targets blocked before the fence closed. Clients retry, so later attempts are attributed to the boot too. */
   readonly #refusedAtBoot = new Set<string>();
   readonly #vms = new Set<Vm>();
   #isClosed = false;
 
-  /** `passes` has what the functions of `--explore-with` reach. A rehearsal adds to it, and other nodes let that through. */
+  /**
+   * `passes` holds the targets that the `--explore-with` functions access. A trial run of them fills it, and other nodes then allow those
+   * targets.
+   */
   constructor(
     private readonly passes = new Set<string>(),
-    /** No call is the user's, so none needs a connection that a boot has only opened. */
+    /** Whether all calls are generated rather than written by the user. If so, no call needs a connection that the boot merely opened. */
     private readonly isMadeUp = false,
   ) {}
 
@@ -48,7 +54,7 @@ export class Fence {
     return this.#isClosed;
   }
 
-  /** Call it before the VM loads the configuration. */
+  /** Installs the fence in a VM. Call it before the VM loads the configuration. */
   async enclose(run: Run, project: Project, label: string, vm: Vm, copy: Pick<WorkingCopy, 'home' | 'temporary' | 'tree'>): Promise<void> {
     vm.on(needed, ({ target, count }) => this.#needs.set(target, Math.max(count, this.#needs.get(target) ?? 0)));
     vm.on(passed, (target) => this.passes.add(target));
@@ -71,7 +77,10 @@ export class Fence {
     void vm.exited.then(() => this.#vms.delete(vm));
   }
 
-  /** Call it before the first call. Until then a node may reach this machine; afterwards only a boot may, and only what those did. */
+  /**
+   * Closes the fence, which must happen before the first call under test. While it is open, nodes may access this machine. Afterwards only
+   * a booting node may, and only the targets that earlier boots used.
+   */
   async close(): Promise<void> {
     if (this.#isClosed) return;
     this.#isClosed = true;

@@ -1,4 +1,4 @@
-/** What a VM is told of its files. `Netsplit.Files` says what it does with that. */
+/** Describes to a VM where the copies of the user's files are. See `Netsplit.Files` for how the VM uses this. */
 import { existsSync } from 'node:fs';
 import { homedir } from 'node:os';
 import path from 'node:path';
@@ -12,23 +12,23 @@ import { withoutRepository } from './repository';
 import type { Run } from './run';
 import type { Toolchain } from './toolchain';
 
-/** All paths but those of trees are real ones. */
+/** All paths are the user's real paths, except `mirror`, `exported` and `sibling`, which are the root directories of copies. */
 export interface Layout {
-  /** The tree in which the project was compiled. */
+  /** The root of the `Mirror`, the copy in which the project was compiled. */
   readonly mirror: string;
   /** The project's root. */
   readonly directory: string;
-  /** What the mirror has copies of. */
+  /** The files and directories that are copied into the mirror. */
   readonly roots: readonly string[];
-  /** An absolute path into these leads to the copy: the roots and their repository. */
+  /** Absolute paths inside these directories are redirected to the copy. They are `roots` plus the enclosing git repository. */
   readonly guarded: readonly string[];
-  /** Of the roots, what a node copies only when it uses it: the dependencies and the build. */
+  /** Directories whose files a node copies only on first use: the dependencies and the build. */
   readonly lazy: readonly string[];
-  /** What is not the project's, even inside its directory. */
+  /** Directories that are never redirected, even inside the project, such as the cache and the toolchain. */
   readonly real: readonly string[];
-  /** For an old version, the tree of the files in which it differs from the user's. */
+  /** For an old version: the directory holding the files that differ from the working tree. */
   readonly exported?: string;
-  /** For an old version, the mirror of the working tree, which its unchanged modules name. */
+  /** For an old version: the working tree's mirror, whose paths are compiled into the unchanged modules. */
   readonly sibling?: string;
 }
 
@@ -45,12 +45,12 @@ export function layoutOf(mirror: Mirror, root: string, build: string, repository
   const git = repository && path.join(repository, '.git');
   const roots = [...listing.roots, ...(git && existsSync(tree + git) ? [git] : [])];
   const real = foreign.filter((directory) => !roots.some((each) => isWithin(directory, each)));
-  // A repository of dotfiles is not the project's.
+  // Skip a repository that contains the home directory, such as one for dotfiles: it is not the project's.
   const guarded = [...roots, ...(repository && !isWithin(repository, resolved(homedir())) ? [repository] : [])];
   return { mirror: tree, directory: root, roots, guarded, lazy: [build, sources.deps, resolved(sources.deps)], real };
 }
 
-/** The variables of a VM that runs in `tree`, which is the mirror or a node's copy. */
+/** Returns the environment variables for a VM that runs in `tree`, which is the mirror or a node's copy. */
 export function variablesOf(layout: Layout, tree: string): Environment {
   const lazy = tree === layout.mirror ? [] : layout.lazy;
   return {

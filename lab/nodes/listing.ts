@@ -1,4 +1,4 @@
-/** Which files the lab copies: all, but for the output of tools and for what is both ignored by git and large. */
+/** Lists the files that the lab copies: everything except tool output and large git-ignored files or directories. */
 import { type Dirent, existsSync, lstatSync, readdirSync, readFileSync, readlinkSync, realpathSync, statSync } from 'node:fs';
 import { readdir } from 'node:fs/promises';
 import path from 'node:path';
@@ -8,32 +8,32 @@ import { isWithin, upwards } from '../../host/paths';
 
 export type Entry =
   | { readonly kind: 'directory' }
-  /** `source` is where its content is, if not at its path. `id` stands for that content, if its time does not. */
+  /** `source` is the file to copy from, if not the entry's own path. `id` identifies the content when the mtime cannot. */
   | { readonly kind: 'file'; readonly size: number; readonly mtimeMs: number; readonly source?: string; readonly id?: string }
   /** `target` is absolute. */
   | { readonly kind: 'link'; readonly target: string };
 
 export interface Listing {
-  /** By absolute path, from `/` down. A directory stands before what it holds. */
+  /** Keyed by absolute path, including all ancestors up to `/`. A directory precedes its contents. */
   readonly entries: ReadonlyMap<string, Entry>;
-  /** Those of the selection, and what their links lead to. */
+  /** The selected roots, plus the targets of symlinks that point outside them. */
   readonly roots: readonly string[];
-  /** Directories that are listed without their ignored content, and single files. */
+  /** Paths omitted for their size: single files, and directories that are listed without their ignored contents. */
   readonly leftOut: readonly string[];
 }
 
 export interface Selection {
-  /** Files and directories, absolute and without links. */
+  /** The files and directories to list, as absolute paths with symlinks resolved. */
   readonly roots: readonly string[];
-  /** Directories of which nothing is left out, wherever they are. */
+  /** Whether to list a directory in full, even if it is ignored or large. */
   isWhole(directory: string): boolean;
   readonly skipped: readonly string[];
-  /** Whether a link makes its target another root. */
+  /** Whether a symlink's target outside the roots is listed as another root. */
   readonly followsLinks: boolean;
   readonly signal: AbortSignal;
 }
 
-/** Every node gets a copy, so more than this is worth leaving out. */
+/** Ignored content above either limit is not copied, because every node would get a copy. */
 export const large = { files: 1000, bytes: 20e6 } as const;
 
 const toolOutput = /^(?:_build|\.git|\.elixir_ls|\.expert|\.lexical|Mnesia\..*|netsplit-run-.*)$/;
@@ -43,7 +43,7 @@ interface Rules {
   readonly matches: Matcher;
 }
 
-/** Many users ignore these for all their repositories. */
+/** Patterns that many users have in their global gitignore. */
 const usualRules: Rules = { directory: '/', matches: createMatcher(['node_modules/', '.venv/', '.direnv/', '.devenv/', '.jj/']) };
 
 export async function listFiles(selection: Selection): Promise<Listing> {
@@ -57,7 +57,7 @@ export async function listFiles(selection: Selection): Promise<Listing> {
     const has = (name: string) => all.some((each) => each.name === name);
     const isWhole = inherited === 'whole' || selection.isWhole(directory);
     const rules = isWhole ? 'whole' : [...(has('.gitignore') ? rulesIn(directory, '.gitignore') : []), ...inherited];
-    // The dependencies that are needed are a root of their own.
+    // Skip `deps` directories: the one that the project uses is listed as its own root.
     const isOfTool = (child: Dirent) => toolOutput.test(child.name) || (child.name === 'deps' && child.isDirectory() && has('mix.exs'));
     const children = all.filter((child) => !selection.skipped.includes(path.join(directory, child.name)) && (isWhole || !isOfTool(child)));
     const optional: Dirent[] = [];
@@ -100,7 +100,7 @@ export async function listFiles(selection: Selection): Promise<Listing> {
 
   for (const root of roots) {
     for (const directory of upwards(root).slice(1).reverse()) entries.set(directory, { kind: 'directory' });
-    // What a link leads to is not part of the repository.
+    // A symlink's target is not part of the repository, so omit it if it is large, like an ignored directory.
     const isHeavy = linked.includes(root) && !selection.isWhole(root) && isLarge(weigh(root));
     if (isHeavy) leftOut.add(root);
     if (!isHeavy) await add(root, rulesAbove(root));
@@ -109,10 +109,13 @@ export async function listFiles(selection: Selection): Promise<Listing> {
   return { entries, roots, leftOut: [...leftOut] };
 }
 
-/** The relay of another cluster may be waiting for this thread. */
+/** Yields every 500 items, because another cluster's network relay may be waiting for this thread. */
 const pause = (index: number): Promise<void> | undefined => (index % 500 === 499 ? setImmediate() : undefined);
 
-/** The application could not read it either, such as the volume of a container. */
+/**
+ * Returns a `catch` handler that gives `otherwise` for a missing or unreadable file, such as a container's volume. The application could
+ * not read it either.
+ */
 export function unreadable<T>(otherwise: T): (error: unknown) => T {
   return (error) => {
     if (['EACCES', 'EPERM', 'ENOENT'].includes((error as NodeJS.ErrnoException).code ?? '')) return otherwise;
@@ -133,7 +136,7 @@ function rulesIn(directory: string, file: string): readonly Rules[] {
   return text === undefined ? [] : [{ directory, matches: ignoreFileMatcher(text) }];
 }
 
-/** The innermost first. Those that ignore the root itself do not apply inside it. */
+/** Returns the ignore rules that `root` inherits, innermost first. An ignore file that matches `root` itself is dropped. */
 function rulesAbove(root: string): readonly Rules[] {
   const directories = upwards(root);
   const top = directories.findIndex((directory) => existsSync(path.join(directory, '.git')));
@@ -158,7 +161,7 @@ interface Weight {
 
 const isLarge = ({ files, bytes }: Weight): boolean => files > large.files || bytes > large.bytes;
 
-/** Adds to `weight`, and stops once that is large. */
+/** Adds the file count and size of `file` to `weight`, recursively. Stops early once a limit is exceeded. */
 function weigh(file: string, weight: Weight = { files: 0, bytes: 0 }): Weight {
   const stat = attempt(() => lstatSync(file));
   weight.files++;
@@ -170,14 +173,17 @@ function weigh(file: string, weight: Weight = { files: 0, bytes: 0 }): Weight {
   return weight;
 }
 
-/** The ignored children that are large by themselves, so that `.env` stays beside `.venv`; or all of them, as under `uploads/*`. */
+/**
+ * Chooses which ignored children to omit: the individually large ones (`.venv` but not `.env`), or all if the small ones are large in total
+ * (`uploads/*`).
+ */
 function heavyAmong(directory: string, ignored: readonly Dirent[]): { dropped: ReadonlySet<Dirent>; named: readonly string[] } {
   const all = { dropped: new Set(ignored), named: [directory] };
   if (ignored.length > large.files) return all;
   const weighed = ignored.map((child) => ({ child, ...weigh(path.join(directory, child.name)) }));
   const [heavy, light] = [weighed.filter(isLarge), weighed.filter((each) => !isLarge(each))];
   const sum = (key: keyof Weight) => light.reduce((total, each) => total + each[key], 0);
-  // Beside `mix.exs`, ignored files have nothing to do with each other.
+  // Ignored files next to `mix.exs` are unrelated to each other, so their total size does not count.
   if (isLarge({ files: sum('files'), bytes: sum('bytes') }) && !existsSync(path.join(directory, 'mix.exs'))) return all;
   return { dropped: new Set(heavy.map(({ child }) => child)), named: heavy.map(({ child }) => path.join(directory, child.name)) };
 }

@@ -1,4 +1,4 @@
-/** What limits how many nodes run at a time. */
+/** The CPU and memory that limit how many nodes run at a time. */
 import { availableParallelism, totalmem } from 'node:os';
 
 export interface Machine {

@@ -1,6 +1,6 @@
 /**
- * The copy of the project that the lab compiles and runs `mix test` in. It is kept between runs, and nothing in it leads to the user's files: so
- * neither does a path that is fixed at compile time.
+ * The mirror: a copy of the project, cached between runs, in which the lab compiles and runs `mix test`. Nothing in it links to the user's
+ * files, so paths captured at compile time cannot point to them either.
  */
 import { existsSync, lstatSync, mkdirSync, readFileSync, readlinkSync, renameSync, symlinkSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
@@ -11,7 +11,7 @@ import { type Entry, type Listing, listFiles } from './listing';
 import { type Overlay, overlaid } from './overlay';
 import { outOf, resolved } from './paths';
 
-/** What a project is compiled from. Paths are real. */
+/** The locations of a project's dependencies, as the user's real paths. */
 export interface Sources {
   /** The directory of the fetched dependencies. */
   readonly deps: string;
@@ -21,24 +21,24 @@ export interface Sources {
 
 interface State {
   sources: Sources;
-  /** For each copied file, the sizes and times that it and its copy had. */
+  /** For change detection: the size and mtime of each copied file and of its copy. */
   stamps: Record<string, string>;
-  /** What compiling has added to the sources, such as a NIF. */
+  /** Files that compilation created among the sources, such as a NIF. */
   products: readonly string[];
   /** A digest of the compiled modules' names and sizes. Absent while Mix may be changing them. */
   modules?: string | undefined;
-  /** What `user-build.ts` and `repository.ts` saw last. */
+  /** The last values that `user-build.ts` and `repository.ts` passed to `hasChanged`. */
   seen: Record<string, string>;
 }
 
 export interface MirrorOptions {
-  /** Its directory in the cache. */
+  /** The mirror's directory in the cache. */
   readonly home: string;
   readonly root: string;
-  /** Where the lab's build would be in the user's project. */
+  /** The lab's build directory, as a path in the user's project. The build itself is at that path under `tree`. */
   readonly build: string;
   readonly deps: string;
-  /** `--copy` */
+  /** The paths given with `--copy`, which are copied in full. */
   readonly whole: readonly string[];
   /** Directories that are not copied even if they are inside the project, such as the cache. */
   readonly skipped: readonly string[];
@@ -70,14 +70,17 @@ export class Mirror {
     return this.#listing;
   }
 
-  /** Whether `value` differs from the last one under this name, which is empty at first. */
+  /** Stores `value` under `name`, and returns whether it differs from the previous value (initially empty). */
   hasChanged(name: string, value: string): boolean {
     const last = this.#state.seen[name];
     this.#state.seen[name] = value;
     return (last ?? '') !== value;
   }
 
-  /** The sources to update with, unless they are the present ones. A path dependency counts only if it was not copied with something else. */
+  /**
+   * Returns the sources to pass to `update`, or `undefined` if they are unchanged. Omits path dependencies that were already copied as part
+   * of another root.
+   */
   lacks({ deps, paths }: Sources): Sources | undefined {
     const { roots, leftOut } = this.#listing;
     const holds = (directories: readonly string[], file: string) => directories.some((directory) => isWithin(directory, resolved(file)));
@@ -87,7 +90,7 @@ export class Mirror {
     return deps === this.sources.deps && apart.join() === this.sources.paths.join() ? undefined : { deps, paths: apart };
   }
 
-  /** Makes the mirror equal to the user's files, apart from what compiling has added. */
+  /** Syncs the mirror with the user's files, keeping the files that compilation created. */
   async update(sources: Sources): Promise<void> {
     const { root, whole, skipped, overlay, signal } = this.options;
     const state = this.#state;
@@ -101,7 +104,7 @@ export class Mirror {
 
     const stale = [...this.#listing.entries].filter(([file, entry]) => !this.#isCurrent(file, entry));
     for (const [file] of stale) remove(this.tree + file);
-    // A file may have been edited while the last run was compiling. Mix would take it for older than its build.
+    // Give edited files the current time: one edited while the last run was compiling would look older than its build to Mix.
     const deps = resolved(sources.deps);
     const isEdited = (file: string) => file in state.stamps && !isWithin(deps, file);
     const dated = stale.map(
@@ -116,7 +119,7 @@ export class Mirror {
     this.#writeState();
   }
 
-  /** Call it after Mix has ended, however it did. */
+  /** Records the files that the build created. Call it after Mix exits, even on failure. */
   noteBuild(): void {
     this.#relink();
     const { roots } = this.#listing;
@@ -135,7 +138,10 @@ export class Mirror {
     return `${state?.ino} ${state?.mtimeMs}`;
   }
 
-  /** Mix links `priv` and the like to a dependency's directory, which `mix.exs` may give as an absolute path. */
+  /**
+   * Retargets symlinks in the build that point outside the mirror. Mix links `priv` and the like to a dependency's directory, which
+   * `mix.exs` may give as an absolute path.
+   */
   #relink(): void {
     const inside = (directory: string) => entriesOf(directory).map((name) => path.join(directory, name));
     for (const link of inside(path.join(this.tree + this.options.build, 'lib')).flatMap(inside)) {
@@ -158,7 +164,9 @@ export class Mirror {
     return stamp === 'directory' || (stamp !== undefined && stamp === this.#state.stamps[file]);
   }
 
-  /** The outermost files and directories that the user does not have. Files in the place of a directory go at once. */
+  /**
+   * Returns the topmost paths in the mirror that are not in the listing. Also deletes any file that should be a directory, and vice versa.
+   */
   #extras(directory = '/'): readonly string[] {
     return entriesOf(this.tree + directory).flatMap((name) => {
       const file = path.join(directory, name);
@@ -176,7 +184,7 @@ export class Mirror {
     return digest(...files.map((file) => `${file} ${lstatSync(file, { throwIfNoEntry: false })?.size}`));
   }
 
-  /** Undefined if it, or the build that it describes, is missing or damaged. */
+  /** Returns `undefined` if the state file, or the build that it describes, is missing or damaged. */
   #readState(): State | undefined {
     try {
       const state: State = JSON.parse(readFileSync(path.join(this.options.home, 'state.json'), 'utf8'));

@@ -36,7 +36,7 @@ const programs = request<NoArgument, readonly number[]>('Netsplit.Control', 'pro
 
 export const startTimeoutMs = 60_000;
 
-/** `Process.list/0` takes time in proportion to the process limit. */
+/** `+P` is low because `Process.list/0` takes time in proportion to the process limit. */
 const emulatorFlags = `+S 2:2 +SDio 2 ${withoutSpinning} +P 32768 +Q 8192 +fnu +Bi -noinput`.split(' ');
 const distributionFlags = '-start_epmd false -epmd_module Elixir.Netsplit.Epmd -kernel inet_dist_use_interface {127,0,0,1}'.split(' ');
 
@@ -44,7 +44,7 @@ export interface Identity {
   readonly name: string;
   readonly cookie: string;
   readonly clusterSize: number;
-  /** The names of the nodes that its cluster starts with, for a configuration that lists its members. */
+  /** The node names of the initial cluster, for a configuration that lists its members. */
   readonly members?: readonly string[];
 }
 
@@ -128,7 +128,7 @@ export class LabNode {
     readonly label: string,
     /** The Erlang node name. */
     readonly name: string,
-    /** Its distribution port on 127.0.0.1. */
+    /** The node's distribution port on 127.0.0.1. */
     readonly port: number,
     readonly vm: Vm,
     private readonly copy: WorkingCopy,
@@ -172,12 +172,12 @@ export class LabNode {
     await this.call(introduce, { ports: new Map(peers.map(({ name, port }) => [name, port])) });
   }
 
-  /** Connects to the nodes that it was introduced to, and waits for `:global`. */
+  /** Connects to the peers set by `introduce`, and waits for `:global` to sync. */
   async connect(): Promise<void> {
     await this.call(connect, {});
   }
 
-  /** `isAlone` says whether the application runs on no other node, for the error message. */
+  /** `isAlone` means that no other node runs the application. It only affects the error message. */
   async startApplication(isAlone: boolean): Promise<void> {
     this.#isRunning = true;
     const failure = await this.call(start, {}, startTimeoutMs).catch((error: Error) => error);

@@ -1,4 +1,4 @@
-/** Tells the user what the nodes' copies lack, and why copying is slow. */
+/** Reports which files were not copied to the nodes, and why copying is slow. */
 import path from 'node:path';
 import { enumerated } from '../../core/text/words';
 import { isWithin } from '../../host/paths';
@@ -10,7 +10,7 @@ import type { Run } from './run';
 import type { Vm } from './vm';
 
 const named = 4;
-/** A copy takes a second or more at this many times what is large. */
+/** Copying takes a second or more once a project is this many times `copySizeLimits`. */
 const slow = 10;
 
 export function noticeCopy(run: Run, root: string, { listing, sources }: Mirror): void {
@@ -29,7 +29,7 @@ export function noticeCopy(run: Run, root: string, { listing, sources }: Mirror)
     );
 }
 
-/** A VM leaves out a large directory above the project when the application lists it. */
+/** Reports large directories above the project that the application listed and the VM did not copy. */
 export function watchLeftOut(run: Run, root: string, vm: Vm): void {
   vm.on(event<string>('left_out'), (directory) => noticeLeftOut(run, root, [directory]));
 }

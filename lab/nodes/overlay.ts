@@ -1,11 +1,14 @@
-/** Another version of the project, as its differences from the user's files. It has their real paths, so its mirror guards them too. */
+/**
+ * Another version of the project, stored as a diff against the user's files. It uses the same real paths, so its mirror also protects those
+ * files.
+ */
 import { isWithin, upwards } from '../../host/paths';
 import type { Entry, Listing } from './listing';
 
 export interface Overlay {
-  /** The files and directories that it does not take from the user. */
+  /** The user's files and directories to exclude from this version. */
   readonly hidden: ReadonlySet<string>;
-  /** What it has in their place, or in addition. Each file has a `source`. */
+  /** The entries that this version replaces or adds. Each file has a `source`. */
   readonly entries: ReadonlyMap<string, Entry>;
 }
 

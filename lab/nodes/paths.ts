@@ -1,14 +1,14 @@
-/** Absolute paths, and their counterparts in a tree: a directory that has files under their whole real paths. */
+/** Path helpers for trees. A tree is a directory that holds copies under their full real paths: `/home/app` is at `<tree>/home/app`. */
 import { realpathSync } from 'node:fs';
 import path from 'node:path';
 import { isWithin } from '../../host/paths';
 
-/** The real path that a path in the tree stands for. Another path stays as it is. */
+/** Strips the `tree` prefix, which gives the user's real path. Returns a path outside the tree unchanged. */
 export function outOf(tree: string, file: string): string {
   return isWithin(tree, file) ? file.slice(tree.length) || '/' : file;
 }
 
-/** Without links, as far as it exists. */
+/** Resolves symlinks in the longest prefix of the path that exists. */
 export function resolved(file: string): string {
   try {
     return realpathSync.native(file);

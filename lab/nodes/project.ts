@@ -21,15 +21,15 @@ import { type Vm, withoutSpinning } from './vm';
 
 export interface Application {
   readonly name: string;
-  /** The user's directory of its sources. */
+  /** The application's source directory in the user's project. */
   readonly directory: string;
-  /** Its compiled modules, in the mirror. */
+  /** The directory of the compiled modules, in the mirror. */
   readonly ebin: string;
 }
 
-/** What `Mix.Tasks.Netsplit.Build` reports. Paths are absolute. */
+/** The project as `Mix.Tasks.Netsplit.Build` reports it. Paths are absolute. */
 interface Description {
-  /** The user's own applications: one, or the children of an umbrella; and those of a poncho project. */
+  /** The user's own applications: the single one or the umbrella's children, plus the path dependencies of a poncho project. */
   readonly applications: readonly Application[];
   /** The `ebin` directories of the dependencies. */
   readonly dependencies: readonly string[];
@@ -57,13 +57,13 @@ interface Location {
 export interface Project extends Description, Location {
   /** Where the agent keeps the modules that it has rewritten. They are keyed by their code, so they stay valid in a new build. */
   readonly cache: string;
-  /** `--copy`, absolute. */
+  /** The absolute paths given with `--copy`, which are copied in full. */
   readonly whole: readonly string[];
   /** Runs `work` while no other run changes the mirror. */
   exclusively<T>(work: () => Promise<T>): Promise<T>;
   /** Whether no other run has updated the mirror since this one did. */
   isUntouched(): boolean;
-  /** The VM that found the build up to date, if it waits to run the tests. Call it `exclusively`. */
+  /** Takes the Mix VM that found the build up to date, if it is still waiting to run the tests. Call this inside `exclusively`. */
   takeMix(): Promise<Vm | undefined>;
 }
 
@@ -74,9 +74,9 @@ export interface Variant {
   /** See `followUserBuild`. */
   readonly rebuilt: ReadonlyMap<string, string>;
   readonly layout: Pick<Layout, 'exported' | 'sibling'>;
-  /** May change the compiled modules. */
+  /** Runs after a successful compilation, and may patch the compiled modules. */
   finish(mirror: string): Promise<void>;
-  /** Why Mix has failed. */
+  /** Turns the output of a failed Mix run into an error for the user. */
   explain(output: string, compiledIn: string): LabError;
 }
 
@@ -154,7 +154,7 @@ export function homeOf(run: Run, { root, mixEnv, toolchain }: Pick<Build, 'root'
   return path.join(resolved(run.cache), 'builds', digest(root, mixEnv, toolchain.elixir, toolchain.otp, ...variant));
 }
 
-/** The run must have `home` to itself. */
+/** Builds an old version in `home`, which the caller must have locked. */
 export function buildVariant(run: Run, project: Project, home: string, variant: Variant): Promise<Project> {
   return buildIn(run, home, { ...project, exclusively: (work) => work() }, false, variant);
 }
@@ -168,7 +168,7 @@ async function buildIn(run: Run, home: string, wanted: Build, runsTests: boolean
   const skipped = [...foreign, path.dirname(build), path.join(repository ?? root, '.git')];
   const mirror = new Mirror({ home, root, build, deps, whole, skipped, overlay: variant?.overlay, signal: run.signal });
   const flags = [...(runsTests ? ['--then-test'] : []), ...(variant ? [] : [`--from=${userBuildOf(run, root, mixEnv)}`])];
-  // Only Mix can tell where the dependencies are, so a first run may start again with more of them.
+  // Only Mix knows where the dependencies are. If it reports some that the mirror lacks, copy them and compile again.
   for (let sources = mirror.sources; ; ) {
     await mirror.update(sources);
     if (repository) await cloneRepository(run, mirror, repository, variant?.commit);
@@ -242,7 +242,10 @@ async function compile(
   return { ...result, output: mix.output() };
 }
 
-/** Whether a path dependency is the user's own code, as in a poncho project: it is in their repository, and is not a library that they keep there. */
+/**
+ * Whether a path dependency is the user's own code, as in a poncho project: it is in the same repository, and is neither vendored nor a Hex
+ * package.
+ */
 function isOwn(directory: string, root: string): boolean {
   const [repository, manifest] = [repositoryOf(root), path.join(directory, 'mix.exs')];
   if (repository === undefined || repositoryOf(directory) !== repository || !existsSync(manifest)) return false;

@@ -10,7 +10,7 @@ export interface Request<Argument, Reply> {
   readonly types?: (argument: Argument) => Reply;
 }
 
-/** What the agent sends with `Netsplit.Control.emit(name, data)`. */
+/** An event that the agent sends with `Netsplit.Control.emit(name, data)`. */
 export interface Event<Data> {
   readonly name: string;
   readonly type?: Data;
@@ -18,7 +18,7 @@ export interface Event<Data> {
 
 export type NoArgument = Record<string, never>;
 
-/** `request<{ code: string }, string>('Netsplit.Node', 'eval')` stands for `Netsplit.Node.eval(%{code: code})`. */
+/** Declares an agent call: `request<{ code: string }, string>('Netsplit.Node', 'eval')` is `Netsplit.Node.eval(%{code: code})`. */
 export function request<Argument extends object = NoArgument, Reply = unknown>(module: string, name: string): Request<Argument, Reply> {
   return { module, name };
 }

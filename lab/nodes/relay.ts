@@ -1,8 +1,8 @@
-/** Carries the traffic of a cluster over a port for each ordered pair of nodes or servers, so that any link can be cut. */
+/** Proxies a cluster's traffic, with one port for each ordered pair of nodes or servers, so that any link can be cut. */
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type ListenOptions, type NetConnectOpts, type Server, type Socket } from 'node:net';
 
-/** A `silent` link holds its bytes, closes and new connections until it is `open` again. A `closed` one ends them. */
+/** A `silent` link delays data, disconnects and new connections until it is `open` again. A `closed` link drops its connections. */
 export type LinkState = 'open' | 'silent' | 'closed';
 
 const host = '127.0.0.1';
@@ -46,7 +46,10 @@ export class Relay {
     else this.#targets.set(node, typeof target === 'number' ? { host, port: target } : target);
   }
 
-  /** Sets the state of the links between `sides`, and opens all others. A closed link stays silent at the end of an `unaware` node. */
+  /**
+   * Sets the state of the links between `sides`, and opens all others. An `unaware` node sees a `closed` link as `silent`: its socket stays
+   * open.
+   */
   set(state: LinkState, sides: readonly (readonly string[])[], unaware: readonly string[] = []): void {
     this.#state = state;
     this.#sides = sides;
@@ -125,7 +128,7 @@ class Connection {
   }
 
   #watch(socket: Socket): void {
-    // A reset is followed by `close`.
+    // Ignore socket errors such as a reset: a `close` event follows.
     socket.on('error', () => {});
     for (const name of ['close', 'drain']) socket.on(name, () => this.#update());
   }

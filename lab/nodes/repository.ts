@@ -1,4 +1,4 @@
-/** The user's git repository: `mix.exs` and the configuration often ask it for a version. */
+/** Gives the mirror a git repository, because `mix.exs` and the configuration often run git to get a version. */
 import { cpSync, existsSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { upwards } from '../../host/paths';
@@ -11,12 +11,15 @@ export function repositoryOf(directory: string): string | undefined {
   return upwards(directory).find((each) => existsSync(path.join(each, '.git')));
 }
 
-/** Set inside a git hook, they would lead git from a copy to the user's repository. */
+/** Unsets the variables that git exports to hooks. They would make git in a copy operate on the user's repository. */
 export const withoutRepository = { GIT_DIR: undefined, GIT_WORK_TREE: undefined, GIT_INDEX_FILE: undefined, GIT_COMMON_DIR: undefined };
 
 export const withoutHooks = ['-c', 'core.hooksPath=/dev/null'];
 
-/** Gives the mirror a repository of its own, which only reads the objects of the user's. Without git, it has none. `commit` is its HEAD. */
+/**
+ * Creates a clone in the mirror that shares the user's objects read-only, with HEAD at `commit` if given. If git is missing, the mirror
+ * gets no repository.
+ */
 export async function cloneRepository(run: Run, mirror: Mirror, top: string, commit?: string): Promise<void> {
   const git = (cwd: string, ...args: string[]) =>
     run.execute({ program: 'git', args: [...withoutHooks, ...args], cwd, env: { ...run.env, ...withoutRepository } });
@@ -30,7 +33,7 @@ export async function cloneRepository(run: Run, mirror: Mirror, top: string, com
   // A push from the copy must not reach the user's repository.
   await git(clone, '--git-dir=.', 'config', '--remove-section', 'remote.origin');
   if (commit) {
-    // A clone of a shallow repository shares no objects, and has only those of the branches and tags.
+    // Add the alternates by hand: a clone of a shallow repository shares no objects, and has only those of branches and tags.
     const theirs = path.resolve(top, (await git(top, 'rev-parse', '--git-common-dir')).output.trim());
     writeFileSync(path.join(clone, 'objects/info/alternates'), `${path.join(theirs, 'objects')}\n`);
     if (existsSync(path.join(theirs, 'shallow'))) cpSync(path.join(theirs, 'shallow'), path.join(clone, 'shallow'));

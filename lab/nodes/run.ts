@@ -1,4 +1,4 @@
-/** What one run of the lab owns: its temporary directory and its processes. */
+/** The resources of one lab run: its temporary directory and its child processes. */
 import { mkdirSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
@@ -29,14 +29,14 @@ export class Run {
     this.directory = createRunDirectory(env.TMPDIR || tmpdir());
   }
 
-  /** Shows a limit of the run at once, and keeps it for the report. */
+  /** Prints a note about a limitation of the run, once, and keeps it for the report. */
   notice(text: string): void {
     if (this.notices.includes(text)) return;
     this.notices.push(text);
     this.progress(text);
   }
 
-  /** A new `TMPDIR` for a node, short enough to hold a Unix socket wherever the user's is. */
+  /** Creates a `TMPDIR` for a node. The path is short enough for a Unix socket even if the user's `TMPDIR` is long. */
   temporaryDirectory(): string {
     const name = (this.#temporaries++).toString(36);
     const isShort = Buffer.byteLength(path.join(this.directory, name)) <= maxTemporaryPath;
@@ -47,7 +47,7 @@ export class Run {
 
   #createShortDirectory(): string {
     try {
-      // On macOS the path without links is longer.
+      // Keep the `/tmp` prefix: on macOS the resolved path is longer.
       return path.join('/tmp', path.basename(createRunDirectory('/tmp')));
     } catch {
       return this.directory;

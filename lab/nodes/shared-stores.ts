@@ -1,4 +1,7 @@
-/** What copies of an application would share outside their nodes, so that they cannot run side by side. Read from its libraries and sources. */
+/**
+ * Detects, from dependencies and source text, external state that several instances of an application would share. Such instances cannot
+ * run in parallel.
+ */
 import { readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { packageOf } from '../../core/libraries/functions';
@@ -10,7 +13,10 @@ const clientSocket = /:(?:gen_tcp|ssl)\.connect\b/;
 /** Replication slots and the oldest open transaction belong to the whole server. */
 const serverWide = /Postgrex\.ReplicationConnection|_replication_slot\(|_snapshot_xmin\(/;
 
-/** Such as `redix`. With `hasScratch`, each copy has a PostgreSQL database of its own. */
+/**
+ * Returns a description of the first shared store found, such as `redix`. `hasScratch` means that each instance has its own PostgreSQL
+ * database.
+ */
 export function sharedStoreOf(project: Project, env: Environment, hasScratch: boolean, sources = sourcesOf(project)): string | undefined {
   const isLocation = (name: string) =>
     !/^(?:HOME|TMPDIR|PWD|PATH)$/.test(name) && /^(?:\/|(?!ecto|postgres)\w+:\/\/)/.test(env[name] ?? '');

@@ -27,7 +27,7 @@ function checksumOf(agent: string): string {
   return digest(...modules.sort().map((name) => readFileSync(path.join(agent, name), 'latin1')));
 }
 
-/** A cleaner may remove files from the cache and keep its folders. */
+/** Verifies the cached agent's checksum: a cache cleaner may delete files and leave the directories. */
 function isIntact(agent: string): boolean {
   try {
     return readFileSync(path.join(agent, checksumFile), 'utf8') === checksumOf(agent);
@@ -45,7 +45,7 @@ async function findAgent(run: Run, root: string, version: string): Promise<strin
   }
   run.progress(`Compiling Netsplit's agent (once for each Elixir version)`);
   mkdirSync(agents, { recursive: true, mode: 0o700 });
-  // Of runs that start together, one compiles it.
+  // Check again under the lock, so that only one of several concurrent runs compiles the agent.
   const compile = async () => (isIntact(compiled) ? undefined : compileAgent(run, root, version, compiled));
   const onWait = (holder: string) => run.progress(`Waiting for another run that is compiling the agent (${holder})`);
   await withLock(`${compiled}.lock`, run.signal, onWait, compile);

@@ -1,9 +1,9 @@
-/** What the lab removes from its cache. */
+/** Evicts unused builds from the lab's cache. */
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { entriesOf, remove, tryLock } from './directories';
 
-/** Of a build, and of the agent for one version of Elixir. */
+/** How long an unused build or compiled agent stays in the cache. */
 export const unusedLifetimeMs = 30 * 24 * 3600 * 1000;
 
 /** Removes the builds of projects that no longer exist, and those that have expired, except the `wanted` one. */

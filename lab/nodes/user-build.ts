@@ -12,20 +12,20 @@ import type { Run } from './run';
 interface Location {
   readonly root: string;
   readonly mixEnv: string;
-  /** In the mirror. */
+  /** The lab's build directory, in the mirror. */
   readonly build: string;
 }
 
-/** Other manifests hold absolute paths, and Mix deletes the files that they name. */
+/** Matches Mix manifests that must not be copied: they hold absolute paths, and Mix deletes the files that they list. */
 const unportableManifest = /\/\.mix\/(?!compile\.(?:elixir|app|fetch|lock))[^/]+$/;
 
 export const userBuildOf = ({ env }: Run, root: string, mixEnv: string): string =>
   resolved(path.resolve(root, env.MIX_BUILD_PATH ?? path.join(env.MIX_BUILD_ROOT ?? '_build', mixEnv)));
 
 /**
- * Mix recompiles what it sees is stale. For the rest users delete or rebuild `_build`, so the lab's build of an application starts again whenever
- * theirs has. A fetched dependency starts from theirs, so that even the first run need not compile it, unless `rebuilt` has another
- * version of it. `Netsplit.UserBuild` does the same for the other applications.
+ * Discards the lab's build of an application whenever the user has deleted or fully rebuilt theirs, which is how users fix staleness that
+ * Mix misses. Seeds each fetched dependency from the user's build, so that even the first run need not compile it, unless `rebuilt` lists
+ * another version of it. `Netsplit.UserBuild` seeds the other applications.
  */
 export async function followUserBuild(
   run: Run,
@@ -43,7 +43,7 @@ export async function followUserBuild(
     const hasChanged = mirror.hasChanged(`build of ${name}`, other ?? versionOf(modules));
     return { source, target: path.join(build, 'lib', name), modules, isFetched, hasChanged };
   });
-  // Mix notices a new version of a dependency only if it compiles that itself.
+  // Mix notices a new version of a dependency only when it compiles that dependency itself, so force the other applications to rebuild.
   const hasNewDependency = applications.some(({ isFetched, hasChanged }) => isFetched && hasChanged);
   for (const { source, target, modules, isFetched, hasChanged } of applications) {
     if (hasChanged || (hasNewDependency && !isFetched)) remove(target);

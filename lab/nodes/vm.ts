@@ -31,7 +31,7 @@ type Message =
   | { readonly id: number; readonly error: string; readonly trace: string }
   | { readonly event: string; readonly data: unknown };
 
-/** Flags of `erl`: an idle scheduler that spins takes its core from the other VMs. */
+/** `erl` flags that disable busy waiting: an idle scheduler that spins takes CPU from the other VMs. */
 export const withoutSpinning = '+sbwt none +sbwtdcpu none +sbwtdio none';
 
 /** Long enough to drop a database. */
@@ -48,7 +48,7 @@ export class Vm {
   /** The exit status; `null` after a signal. */
   readonly exited: Promise<number | null>;
 
-  /** `title` starts the messages about it, such as "node a". */
+  /** `title` names the VM in error messages, such as "node a". */
   constructor(
     readonly title: string,
     command: Command,
@@ -98,12 +98,12 @@ export class Vm {
     return () => void listeners.delete(listener);
   }
 
-  /** The end of its standard output and standard error. */
+  /** Returns the tail of the VM's stdout and stderr. */
   output(): string {
     return this.#withRealPaths(this.#child.output());
   }
 
-  /** Rejects all pending and future requests. The first error stays. */
+  /** Rejects all pending and future requests. If called again, the first error wins. */
   fail(error: Error): void {
     this.#failure ??= error;
     for (const { reject } of this.#pending.values()) reject(this.#failure);

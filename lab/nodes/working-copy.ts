@@ -1,4 +1,4 @@
-/** A node's own copy of the project: relative paths, `priv` and paths that were fixed at compile time all lead into it. */
+/** A node's own copy of the project. Relative paths, `priv` and paths captured at compile time all resolve into it. */
 import { existsSync, type Stats, statSync } from 'node:fs';
 import { lstat, mkdtemp, readdir, rm, rmdir, symlink } from 'node:fs/promises';
 import path from 'node:path';
@@ -34,7 +34,7 @@ export class WorkingCopy {
     return copy;
   }
 
-  /** The only links that leave the copy. They lead to the lab's own build. */
+  /** Symlinks each `ebin` to the lab's build. These are the only links that point outside the copy. */
   async #linkModules(): Promise<void> {
     for (const { ebin } of this.project.applications) {
       const link = this.tree + outOf(this.project.layout.mirror, ebin);
@@ -43,7 +43,10 @@ export class WorkingCopy {
     }
   }
 
-  /** Replaces the project's files with those of another version, while no VM uses them. What the node has created, changed or removed stays so. */
+  /**
+   * Replaces the project's files with those of another version. No VM may be using them. Preserves the node's own creations, changes and
+   * deletions.
+   */
   async switchTo(run: Run, project: Project): Promise<void> {
     if (project === this.project) return;
     const { layout, applications } = this.project;
@@ -73,7 +76,7 @@ export class WorkingCopy {
     const isLazy = lazy.some((directory) => isWithin(directory, file));
     if (now.kind !== 'file') return copied ? copied.kind === now.kind : isLazy;
     if (copied) return copied.kind === 'file' && copied.size === now.size && Math.abs(copied.mtimeMs - now.mtimeMs) < 1;
-    // The VM copies other files when it first uses them, with their time in seconds.
+    // The VM copies any other file on first use, and truncates its mtime to seconds.
     const isSame = ({ size, mtimeMs }: Stats) => size === now.size && Math.floor(mtimeMs / 1000) * 1000 === now.mtimeMs;
     const trees = isLazy ? [mirror] : [exported ?? '', ''];
     return (await Promise.all(trees.map((tree) => lstat(tree + file).then(isSame, () => false)))).includes(true);
@@ -112,7 +115,10 @@ export class WorkingCopy {
   }
 }
 
-/** By real path. The mirror has nothing large of the user's, but compiling and the tests may have added such things. */
+/**
+ * Lists the mirror's files for a node's copy, keyed by the user's real path. The size limits apply again, because compilation and tests may
+ * have added large files.
+ */
 async function entriesFor({ signal }: Run, { layout, whole, applications }: Project): Promise<ReadonlyMap<string, Entry>> {
   const { mirror, lazy } = layout;
   const roots = layout.roots.filter((root) => !lazy.some((directory) => isWithin(directory, root)));
@@ -124,7 +130,7 @@ async function entriesFor({ signal }: Run, { layout, whole, applications }: Proj
     signal,
   });
   const entries = new Map([...listing.entries].flatMap(([file, entry]) => (isWithin(mirror, file) ? [[outOf(mirror, file), entry]] : [])));
-  // `:code.priv_dir/1` is the sibling of `ebin`, and a NIF or another program must find the node's own there too.
+  // Link `priv` next to `ebin`, where `:code.priv_dir/1` looks, so that NIFs and external programs also find the node's own copy.
   for (const { directory, ebin } of applications) {
     const library = path.dirname(outOf(mirror, ebin));
     for (const each of upwards(library).reverse()) entries.set(each, { kind: 'directory' });

@@ -1,10 +1,13 @@
-/** Which failures are counted but not reported, and which are only information. */
+/** Decides which failures are accepted (counted but not reported) and which are merely informational. */
 import type { Failed, FailureKind } from '../oracles/race/verdict';
 import type { Accepted } from './race-file';
 import type { Scenario } from './scenario';
 import { judgeSuccesses } from './two-successes';
 
-/** Nobody chose the recorded pairs, and most such failures of theirs are a double delete or a unique index at work. */
+/**
+ * Pairs recorded from tests accept these kinds by default: the user did not choose them, and most such failures are a double delete or a
+ * unique index doing its job.
+ */
 function acceptedKinds({ accept, a }: Pick<Scenario, 'accept' | 'a'>): readonly FailureKind[] {
   return accept ?? (a.kind === 'recorded' ? ['hangs', 'raises', 'answers'] : []);
 }
@@ -15,7 +18,9 @@ export function isAccepted(scenario: Calls, failed: Failed): boolean {
   return acceptedKinds(scenario).includes(failed.kind) && !answersAre('harmful', scenario, failed) && !failsValidRequest(scenario, failed);
 }
 
-/** What a race file for a failure of kind `reported` has to accept. A wrong state cannot be accepted there. */
+/**
+ * Returns the other failure kinds, with reasons, that a race file for a `reported` failure must accept. A race file cannot accept `state`.
+ */
 export function reasonsFor(accepted: readonly Failed[], reported: FailureKind): Accepted {
   const needed = accepted.filter(({ kind }) => kind !== reported && kind !== 'state');
   return new Map(needed.map((failed) => [failed.kind, reasonFor(failed)]));
@@ -28,29 +33,37 @@ function reasonFor({ kind, bothSucceed, run }: Failed): string {
   return `a call can ${name === 'exit' || name === 'throw' ? name : `raise ${name}`}, but the state is sound`;
 }
 
-/** An optimistic lock, a serializable transaction and a lock that does not wait raise by design, for the caller to try again. */
+/** Matches errors that ask the caller to retry by design: optimistic locks, serialization failures and locks that do not wait. */
 const asksForRetry = /stale|serializ|lock_not_available|lock_timeout|query_canceled|\bbusy\b|is locked/i;
-/** An interleaving may reach a mock in a way that its test did not. */
+/** Matches errors from mocks: an interleaving may call a mock in a way that its test did not set up. */
 const lacksAnswer = /UnexpectedCall|\b(?:mock|stub)s?\b/i;
 
-/** Such as two new rows that get one slug. A double delete or a double submit loses nothing: any serial order leaves the rows of one call too. */
+/**
+ * Whether a call raises and its valid request is lost, as when two new rows get the same slug. A double delete or double submit does not
+ * count: a serial order also keeps only one call's rows.
+ */
 function failsValidRequest({ accept }: Calls, { losesRequest, run }: Failed): boolean {
   const exceptions = Object.values(run.answers).flatMap((answer) => ('raised' in answer ? [`${answer.raised} ${answer.message}`] : []));
   return accept === undefined && losesRequest === true && exceptions.some((text) => !asksForRetry.test(text) && !lacksAnswer.test(text));
 }
 
-/** Undefined unless recorded calls both succeed where any serial order refuses one. */
+/** Judges the harm when both recorded calls succeed although every serial order rejects one. Returns `undefined` for other failures. */
 export function twoSuccesses({ a, b, derived }: Calls, { bothSucceed, excuse }: Failed): ReturnType<typeof judgeSuccesses> | undefined {
   return bothSucceed && a.kind === 'recorded' && b.kind === 'recorded'
     ? judgeSuccesses(a, b, derived, bothSucceed, excuse === 'record')
     : undefined;
 }
 
-/** An explicit `accept` says for itself what becomes of two successes. */
+/**
+ * Whether this is an `answers` failure whose double success has the given judgement. Always false with an explicit `accept`, which takes
+ * precedence.
+ */
 export const answersAre = (judgement: ReturnType<typeof judgeSuccesses>, scenario: Calls, failed: Failed): boolean =>
   scenario.accept === undefined && failed.kind === 'answers' && twoSuccesses(scenario, failed) === judgement;
 
-/** Whether recorded calls leave a wrong state that does no harm. Whoever wrote a race down wants it to fail. */
+/**
+ * Whether recorded calls leave a wrong but harmless state. Never true for a race that the user wrote, which should fail on any wrong state.
+ */
 export function isExcused(scenario: Calls, failed: Failed): boolean {
   return failed.excuse !== undefined && scenario.a.kind === 'recorded' && twoSuccesses(scenario, failed) !== 'harmful';
 }

@@ -1,4 +1,4 @@
-/** Has the server report which tables each statement changes. `Netsplit.Changes` tells how. */
+/** Makes the database server report which tables each statement changes. See `Netsplit.Changes`. */
 import type { Lab } from '../lab';
 import { request } from '../nodes/protocol';
 import type { Vm } from '../nodes/vm';
@@ -7,7 +7,7 @@ const watch = request<{ repo: string }, null>('Netsplit.Changes', 'watch');
 
 /** Call it before the application starts in that VM. A second call changes nothing. */
 export async function watchChanges(vm: Pick<Vm, 'call'>, { database }: Lab): Promise<void> {
-  // SQLite needs no triggers for it.
+  // SQLite reports changes without these triggers.
   if (database?.isEmbedded) return;
   for (const { id } of database?.scratches ?? []) await vm.call(watch, { repo: id });
 }

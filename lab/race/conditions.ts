@@ -4,7 +4,7 @@ import type { Condition } from '../../core/text/race-evidence';
 const token = /'(?:[^']|'')*'|(?:"[^"]*"|\w+)(?:\.(?:"[^"]*"|\w+))*|\$\d+|::|[<>!=]+|\S/g;
 const afterWhere = /^(?:ORDER|GROUP|HAVING|LIMIT|OFFSET|FOR|UNION|WINDOW)$/i;
 
-/** A token, or what stands in parentheses. */
+/** A token, or a parenthesized group. */
 type Part = string | readonly Part[];
 
 /** Whether a query aggregates the rows that match, or picks one of them by rank. */
@@ -14,7 +14,7 @@ export function expectsSeveral(source: string): boolean {
   return has(/^(?:count|sum|avg|min|max|\w+_agg|GROUP|OFFSET)$/i) || (has(/^ORDER$/i) && has(/^LIMIT$/i));
 }
 
-/** `source` is the query, at least from its first `FROM` on. */
+/** Parses the `AND`-ed conditions of the `WHERE` clause. `source` must include the query's first `FROM` and everything after it. */
 export function conditionsOf(source: string): readonly Condition[] {
   const parts = nested(source.match(token) ?? []);
   const where = parts.findIndex((part) => isWord(part, /^WHERE$/i));

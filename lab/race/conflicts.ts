@@ -1,4 +1,4 @@
-/** Where the two calls of a failing run collide. The front end compares that with the source. */
+/** Finds the source locations at which the two calls of a failing run conflict, for the front end to compare with the code. */
 import type { Run, Step } from '../history/race';
 import type { Change } from '../oracles/race/changes';
 import { overlap, type StaleRead } from './culprit';
@@ -17,7 +17,7 @@ export function conflictsOf({ steps }: Run, stale: StaleRead | undefined, writte
   return { bothWrite, ...(staleRead && { staleRead }), ...(row && { staleRow: row }) };
 }
 
-/** Whether the call read this state without a lock, before a write of the other call took effect. */
+/** Whether the call behind `write` had read the same state, without a lock, before a write by the other call took effect. */
 function missesOtherWrite(write: Step, steps: readonly Step[]): boolean {
   const earlier = steps.slice(0, steps.indexOf(write)).filter((step) => step.side === write.side && overlap(step, write));
   const read = earlier.find(({ effect }) => effect === 'read');
@@ -31,7 +31,7 @@ function missesOtherWrite(write: Step, steps: readonly Step[]): boolean {
   );
 }
 
-/** The index of the step that ends its transaction, or -1. */
+/** Returns the index of the COMMIT step of the write's transaction, or -1. */
 function commitOf(write: Step, steps: readonly Step[]): number {
   if (write.transaction === undefined) return -1;
   return steps.findIndex(({ side, label }, index) => index > steps.indexOf(write) && side === write.side && label === 'COMMIT');

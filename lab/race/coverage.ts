@@ -4,10 +4,10 @@ import type { Coverage, ScenarioResult, Writes } from './result';
 import type { Code, Plan, WriteGroup } from './scenario';
 
 export interface Examined {
-  /** Of this shard. */
+  /** The results of this shard only. */
   readonly results: readonly ScenarioResult[];
   readonly stopped?: string;
-  /** The application's own functions that a scenario ran, by its id: `Shop.buy/2`. */
+  /** Returns the application's own functions, such as `Shop.buy/2`, that the scenario with this id ran. */
   functionsOf(id: string): readonly string[];
 }
 
@@ -17,7 +17,7 @@ const withoutArity = (name: string) => name.replace(/\/\d+$/, '');
 
 export function coverageOf(plan: Plan, writers: Code['writers'], examined: Examined): Coverage {
   const functions = [...new Set(examined.results.filter(isJudged).flatMap(({ scenario }) => examined.functionsOf(scenario.id)))].sort();
-  // A call with default arguments runs the function of a higher arity.
+  // Ignore arity: a call that uses default arguments runs the function of a higher arity.
   const raced = new Set(functions.map(withoutArity));
   const writes = plan.writes && writesOf(plan.writes, examined.results);
   const unchecked = whyUnchecked(plan, examined, functions, writes);
@@ -30,7 +30,10 @@ export function coverageOf(plan: Plan, writers: Code['writers'], examined: Exami
   };
 }
 
-/** A function that its test only saw refused may still have written in a scenario. */
+/**
+ * Drops raced functions from the plan's `unexercised` list: a function whose call was rejected in its test may still have written in a
+ * scenario.
+ */
 export function unexercisedOf({ unexercised }: Plan, { functions }: Coverage): Pick<Plan, 'unexercised'> {
   const raced = new Set(functions.map(withoutArity));
   return unexercised ? { unexercised: unexercised.filter(({ name }) => !raced.has(withoutArity(name))) } : {};
@@ -68,7 +71,10 @@ function merged(groups: readonly WriteGroup[]): readonly WriteGroup[] {
 
 const nameCalls = 'Name the calls with --call, or in a race file.';
 
-/** A run with a failure, an inconclusive scenario or an early end is no pass anyway, and says why itself. */
+/**
+ * Returns why the run checked too little to count as a pass. Skips runs that failed, were inconclusive or ended early, which report their
+ * own reason.
+ */
 function whyUnchecked(plan: Plan, { results, stopped }: Examined, functions: readonly string[], writes?: Writes): string | undefined {
   const judged = results.filter(isJudged);
   if (results.some(({ status }) => status === 'failed' || status === 'inconclusive')) return undefined;
@@ -76,10 +82,10 @@ function whyUnchecked(plan: Plan, { results, stopped }: Examined, functions: rea
   const isEmptyShard = results.length === 0 && (plan.scenarios.length > 0 || !writes);
   if (isEmptyShard) return undefined;
 
-  // The application's logic is then in what the library runs, and what was raced is the small rest.
+  // If a library makes most writes to the application's tables, it runs the business logic, and the raced calls are only a small remainder.
   const hidden = writes?.leftOut.filter(({ reason, isOwnTable }) => reason === 'library' && isOwnTable) ?? [];
   const libraries = [...new Set(hidden.flatMap(({ library }) => library ?? []))];
-  // A callback of such a library is only a piece of an action.
+  // Do not count writes in callbacks of such a library: each is only part of an action.
   const planned = sum(
     plan.writes?.filter(
       ({ scenarios = [], caller = '', reason }) => (scenarios.length > 0 || reason === 'unchanged') && !libraries.includes(caller),

@@ -1,4 +1,4 @@
-/** A confirmed failure of a crash and its retry as it is reported: its rule, its message, its place and its steps. */
+/** Builds the report for a confirmed crash-and-retry failure: rule, message, location and steps. */
 import { effectKindOf, effectNameOf, effectNoun } from '../history/effects';
 import type { Place } from '../history/place';
 import type { Frame, Step } from '../history/race';
@@ -17,7 +17,7 @@ import { isOperation } from './search';
 
 type Hide = (text: string) => string;
 
-/** `scenario` has the one call on both sides. */
+/** In `scenario`, both sides are the same call: `a` is killed and `b` is its retry. */
 export function describeCrash(damaged: Damaged, harm: Harm, scenario: Scenario, name: string): RaceFailure {
   const { run, whole } = damaged;
   const { damage, severity, weight } = harm;
@@ -41,7 +41,7 @@ export function describeCrash(damaged: Damaged, harm: Harm, scenario: Scenario, 
     differences: differencesOf(damaged, hide),
     rank: -weight,
     ...(hasWrongAmount(damage) && { differsInAmount: true as const }),
-    // The race file of information would pass.
+    // An `info` failure gets no race file, because the file would pass.
     ...(severity !== 'info' && savedAs(scenario, calls, run)),
   };
 }
@@ -52,9 +52,9 @@ const hasWrongAmount = ({ total, changes }: Damage): boolean =>
 const placeOf = (frame: Frame | undefined): Place | undefined => frame && { path: frame.path, line: frame.line };
 
 interface Blame {
-  /** The step of the dead call that the retry repeats, or that makes it stop early. */
+  /** The killed call's durable step that the retry repeats, or that makes the retry stop early. */
   readonly durable: Durable | undefined;
-  /** The step of a whole run that should have lasted together with it. */
+  /** The step of an uninterrupted run that should have been atomic with `durable`. */
   readonly missed: Durable | undefined;
   readonly frame: Frame | undefined;
 }
@@ -66,7 +66,7 @@ function blameOf({ run, whole }: Damaged, { fault, table }: Damage): Blame {
   const durable = (fault === 'done-twice' ? done.filter(isAtTable).at(-1) : undefined) ?? done.at(-1);
   const missed = (fault === 'half-done' ? rest.find(isAtTable) : rest.find((later) => !isAtTable(later))) ?? rest[0];
   if (!durable) return { durable, missed, frame: undefined };
-  // The line is in the function that goes on from the one step to the other. A whole job is repeated from `perform/1`.
+  // Blame the function that leads from `durable` to `missed`. If a completed job is repeated, that is its `perform/1`.
   const step = (missed ? undefined : durable.writes.find((one) => table !== undefined && writesTo(one, table))) ?? durable.step;
   const sequel: Step = missed?.step ?? { ...step, stack: [] };
   const isInTransaction = step !== durable.step;
@@ -74,7 +74,7 @@ function blameOf({ run, whole }: Damaged, { fault, table }: Damage): Blame {
   return { durable, missed, frame };
 }
 
-/** "`UPDATE orders`", "the commit of `UPDATE orders`". */
+/** Names a durable step for a message: "`UPDATE orders`" or "the commit of `UPDATE orders`". */
 function named({ step, writes: [first = step] }: Durable): string {
   return first === step ? `\`${step.label}\`` : `the commit of \`${first.label}\``;
 }

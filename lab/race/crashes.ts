@@ -23,14 +23,14 @@ function canBeCrashed(run: Run, side: Side): boolean {
   return job !== 'last' && 'value' in (run.answers[side] ?? {}) && durableSteps(stepsOf(run, side)).length >= (job ? 1 : 2);
 }
 
-/** The crashes of one scenario's calls. */
+/** Runs the crash-and-retry checks for the calls of one scenario. */
 export class Crashes {
   /** Why an outcome could be neither confirmed nor dismissed. */
   doubt: string | undefined;
   readonly #failures: RaceFailure[] = [];
   readonly #notes = new Set<string>();
   #points = 0;
-  /** Of each call, whether a serial order that it began shows anything to crash. */
+  /** For each side, whether the call had a crash point in a serial order in which it ran first. */
   readonly #isWorthIt: Partial<Record<Side, boolean>> = {};
 
   /** `beforeRun` may throw to end the examination. */
@@ -40,13 +40,13 @@ export class Crashes {
     private readonly beforeRun: () => void,
   ) {}
 
-  /** Adds what was found to the summary of the interleavings. */
+  /** Merges the crash results into the summary of the interleavings. */
   addedTo<Summary extends Pick<ScenarioResult, 'failures' | 'notes'>>(summary: Summary): Summary & { crashes: number } {
     const failures = [...summary.failures, ...this.#failures].sort((x, y) => Number(x.severity === 'info') - Number(y.severity === 'info'));
     return { ...summary, failures, notes: [...summary.notes, ...this.#notes], crashes: this.#points };
   }
 
-  /** The stage for the interleavings. Their serial orders tell at no cost which calls have nothing to crash. */
+  /** Wraps `stage` to observe the serial runs of the interleaving search, which show without extra runs which calls have no crash point. */
   watching(stage: Stage): Stage {
     const run: Stage['run'] = async (request) => {
       const done = await stage.run(request);
@@ -54,11 +54,11 @@ export class Crashes {
       if (first) this.#isWorthIt[first] ||= canBeCrashed(done, first);
       return done;
     };
-    // The stage may have getters.
+    // Inherit instead of spreading, to preserve the stage's getters.
     return Object.assign(Object.create(stage), { run });
   }
 
-  /** `loaded` is the stage of the scenario itself. */
+  /** Kills and retries each call. `loaded`, the scenario's own stage, is reused if there is only one distinct call. */
   async run(loaded: Stage, stageOf: Runner['stage']): Promise<void> {
     const { a, b, crashes } = this.scenario;
     const isOneCall = crashes === 'only' || a.text === b.text;
@@ -98,7 +98,7 @@ export class Crashes {
     if (once.jobs?.a) await consider(twice);
     for (const crashAfter of points) {
       const run = await trials.run({ nodes: once.nodes, order: 'ab', isRetry: true, crashAfter });
-      // A call that has answered is not retried, whatever its tasks still do.
+      // Skip the run if the call returned before the kill: it would not be retried, even if its tasks are still running.
       if (run.diedAfter !== undefined) await consider(run);
     }
     if (worst && worst.failure.severity !== 'info') return;
@@ -108,8 +108,9 @@ export class Crashes {
   }
 
   /**
-   * Runs the call alone on each side, and twice. Each must begin with the same durable steps. If they do not, that may be due to what the last run
-   * left in memory, or to memory that only the first node has. Undefined if there is nothing to crash.
+   * Collects uninterrupted reference runs: the call alone on each side, and twice in a row. All must begin with the same durable steps. If
+   * not, it tries again with restarts and then on one node, since leftover or node-local memory may be the cause. Returns `undefined` if
+   * there is nothing to crash.
    */
   async #wholeRuns(scenario: Scenario, stage: Stage): Promise<{ trials: Trials; once: Run; twice: Run } | undefined> {
     const { nodes: allowed = [2, 1], optional = false } = scenario;
@@ -135,7 +136,10 @@ export class Crashes {
     throw new ScenarioError(`${stage.names.a} takes different steps each time, so a retry cannot be compared with a whole run.`);
   }
 
-  /** A written call with one durable step passes, since that is what a transaction makes of two. */
+  /**
+   * Handles a call without crash points. A user-written call with one durable step passes, since that is the result of wrapping two writes
+   * in a transaction.
+   */
   #nothingToCrash(once: Run, stage: Stage): undefined {
     const { crashes, optional } = this.scenario;
     if (crashes === 'also') return undefined;
@@ -151,7 +155,7 @@ export class Crashes {
     return undefined;
   }
 
-  /** Recorded calls are many, and share one note. */
+  /** Notes which tables were not compared. Recorded calls are numerous, so they share one generic note. */
   #noteUnjudged(name: string, tables: readonly string[]): void {
     if (tables.length === 0) return;
     const names = tables.map((table) => (effectKindOf(table) ? effectNoun(table, 2) : table));
@@ -159,7 +163,10 @@ export class Crashes {
     this.#notes.add(`Not compared after a crash: what a second whole run of ${what}`);
   }
 
-  /** More whole runs show which values differ anyway. Information is replayed only once, and without those. */
+  /**
+   * Replays a suspected failure, after extra reference runs that reveal nondeterministic values. An `info` failure gets one replay and no
+   * extra runs.
+   */
   async #confirm(trials: Trials, suspect: Damaged): Promise<Damaged | undefined> {
     const { nodes, diedAfter } = suspect.run;
     const isInfo = harmOfRetry(suspect).severity === 'info';

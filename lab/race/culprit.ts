@@ -10,13 +10,16 @@ const endsTransaction = ({ label }: Step): boolean => /^(?:COMMIT|ROLLBACK)$/.te
 const isWrite = ({ effect }: Step): boolean => effect === 'write';
 const mayWrite = (step: Step): boolean => step.effect === 'message' && !endsTransaction(step);
 
-/** The steps, the likeliest write that acts on stale data first. `byRows`: a broadcast or a restart that follows a statement is not it. */
+/**
+ * Orders the steps so that the write most likely to act on stale data is first. With `byRows`, SQL writes rank above steps such as a later
+ * broadcast or restart.
+ */
 export function writesFirst(steps: readonly Step[], byRows: boolean): readonly Step[] {
   const statements = byRows ? steps.filter(({ store }) => store === 'sql') : [];
   return [...staleWritesFirst(statements).filter(isWrite), ...staleWritesFirst(steps)];
 }
 
-/** A write of the interrupted call after the other has run, then the last write before. */
+/** Ranks first the writes that the interrupted call makes after it resumes, then its last write before the interruption. */
 function staleWritesFirst(steps: readonly Step[]): readonly Step[] {
   const interruption = steps.findIndex(({ side }) => side !== steps[0]?.side);
   const [before, after] = interruption < 0 ? [[], steps] : [steps.slice(0, interruption).reverse(), steps.slice(interruption)];
@@ -35,14 +38,15 @@ export interface StaleRead {
   readonly read: Step;
   /** The next write of the same call, if it makes one. */
   readonly write: Step | undefined;
-  /** That write, or else the last step of the call: the read may have decided against a write. */
+  /** `write`, or else the call's last step: the stale value may have made the call skip its write. */
   readonly sequel: Step;
 }
 
 /**
- * The search tries the earliest switch first, and the schedule that switches one step sooner did not fail like this. So if the last step before a
- * switch is a read, it is the stale one. Otherwise it is a read of something that the other call then writes or commits. If an update in the
- * table `lostIn` is lost, the read behind the last write there comes before both.
+ * Finds the read whose result went stale. In order of preference:
+ * - If an update to the table `lostIn` was lost, the read that fed the last write to it.
+ * - A read just before a context switch. The search tries earlier switches first, so switching before this read did not fail this way.
+ * - A read of something that the other call then writes or commits.
  */
 export function staleReadOf(steps: readonly Step[], lostIn?: string): StaleRead | undefined {
   const later = (step: Step) => steps.slice(steps.indexOf(step) + 1);
@@ -57,9 +61,9 @@ export function staleReadOf(steps: readonly Step[], lostIn?: string): StaleRead 
       const commit = other.store === 'sql' ? ownLater(other).find(endsTransaction) : undefined;
       return later(read).includes(commit ?? other);
     });
-  // Messages to a server and Mnesia transactions do not show whether they read; a broadcast does not.
+  // A message to a server or an Mnesia transaction may be a read, which its step does not show. A broadcast never is.
   const mayRead = (step: Step) => mayWrite(step) && step.store !== 'pubsub' && step.store !== 'sql' && writeAfter(step) !== undefined;
-  // Clearing rows and then inserting assumes that they are still gone.
+  // A DELETE followed by an INSERT acts like a read: the call assumes that the rows are still gone.
   const clears = (step: Step) => {
     const next = writeAfter(step);
     return step.label.startsWith('DELETE') && next?.label.startsWith('INSERT') === true && overlap(step, next);
@@ -99,35 +103,35 @@ export function overlap(x: Step, y: Step): boolean {
 
 export interface Cause {
   readonly frame: Frame;
-  /** The read loads an argument, and `frame` uses it. `field` is what it uses, if that is known and has changed. */
+  /** Set if the read loads an argument that `frame` uses. `field` is the field used, if it is known and has changed. */
   readonly argument?: { readonly field: string | undefined };
 }
 
-/** `written` is what the calls changed in the rows. */
+/** Finds the stack frame to blame for a stale read. `written` are the row changes that the calls made. */
 export function causeOf({ read, sequel }: StaleRead, written: readonly Change[]): Cause | undefined {
   const isChanged = (field: string | null) =>
     written.some(
       ({ table, column }) => column === field && read.tables?.some((name) => name.split('.').at(-1) === table.split('.').at(-1)),
     );
   const use = read.uses?.find(({ field }) => isChanged(field)) ?? read.uses?.find(({ field }) => field === null);
-  // A function that only hands a record to an action leaves the decision to that.
+  // If the function only passes the record to an Ash action, blame the action.
   const action = use?.field === null ? sequel.stack.filter((frame) => isAction(frame.function)).at(-1) : undefined;
   const frame = action ?? decidingFrame(use?.stack ?? read.stack, sequel.stack);
   return frame && { frame, ...(use && { argument: { field: use.field ?? undefined } }) };
 }
 
 /**
- * A getter is correct by itself. The fault is in the function that takes its result and goes on to the write: the first that is on both stacks at
- * different lines, or, since a tail call leaves no frame, the outermost that is not on both.
+ * Finds the function that carries the read's result to the write, since a getter alone is not at fault. That is the first function on both
+ * stacks at different lines or, because tail calls leave no frame, the outermost frame that is only on the read's stack.
  */
 function decidingFrame(read: readonly Frame[], write: readonly Frame[]): Frame | undefined {
   const own = read.filter((frame) => frame.own);
   const linesInWrite = (frame: Frame) => write.filter((other) => other.function === frame.function).map(({ line }) => line);
   const parting = own.find((frame) => linesInWrite(frame).length > 0 && !linesInWrite(frame).includes(frame.line));
   const outermost = own.filter((frame) => !linesInWrite(frame).includes(frame.line)).at(-1);
-  // `save(get(id))` on one line has the stacks of a tail call, and only the name tells them apart.
+  // `save(get(id))` on one line gives the same stacks as a tail call, so recognise the getter by name and blame its caller.
   const caller = outermost && getter.test(outermost.function) ? own[own.lastIndexOf(outermost) + 1] : undefined;
-  // An action that both reads and writes is at fault whoever calls it.
+  // An Ash action that both reads and writes is blamed rather than its caller.
   return parting ?? caller ?? outermost ?? own.find((frame) => isAction(frame.function)) ?? own.at(-1) ?? read[0];
 }
 

@@ -1,4 +1,7 @@
-/** Runs one call with its commits delayed, to show a subscriber that reloads too early. A second call would hide that by notifying it again. */
+/**
+ * Detects a subscriber that reloads before the notifying transaction commits. Runs a single call with delayed commits: a second call would
+ * hide the bug by notifying again.
+ */
 import type { Run } from '../history/race';
 import { earlyReadOf, mayReadEarly, type Reload, staleValuesOf } from '../oracles/race/early-read';
 import type { Stage } from './runner';
@@ -11,7 +14,7 @@ export interface EarlyRead extends Reload {
 /** How long each replay waits for timers. A subscriber that reloads again within a second passes. */
 const replayLingersMs = [0, 0, 1200];
 
-/** Tries the first call of `serial`. It runs nothing unless the steps show that a reload can overtake a commit. */
+/** Tests the first call of the `serial` run, but only if its steps show that a reload can happen before a commit. */
 export async function findEarlyRead(serial: Run, stage: Stage, beforeRun: () => void): Promise<EarlyRead | undefined> {
   const order = serial.order === 'ab' ? 'a' : 'b';
   if (!mayReadEarly(serial.steps.filter(({ side }) => side === order))) return undefined;
@@ -28,7 +31,7 @@ export async function findEarlyRead(serial: Run, stage: Stage, beforeRun: () => 
     replays.push(await alone('last', lingerMs));
     if (!replays.every((run) => isStale(run, [before]))) return undefined;
   }
-  // A control run on each side of the replays shows the values that differ anyway, such as clock readings.
+  // Control runs before and after the replays reveal nondeterministic values, such as timestamps.
   const runs = [before, await alone('first')];
   const [run] = replays;
   const reload = run && replays.every((replay) => isStale(replay, runs)) ? earlyReadOf(run) : undefined;

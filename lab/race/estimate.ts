@@ -1,19 +1,19 @@
 /** How long a run of races will still take, at the pace that it has had so far. All times are in milliseconds. */
 
 export interface RacePace {
-  /** Of the scenarios that have ended, in order. */
+  /** The durations of the finished scenarios, in order. */
   readonly durations: readonly number[];
-  /** The scenario that runs: for how long, its runs so far, and the schedules that it knows and has not run. */
+  /** Time spent on the current scenario. `runs` counts its runs so far, and `queued` its known schedules that have not run. */
   readonly elapsedMs: number;
   readonly runs: number;
   readonly queued: number;
-  /** The scenarios after it. */
+  /** The number of scenarios that have not started. */
   readonly waiting: number;
 }
 
 const mean = (numbers: readonly number[]): number => numbers.reduce((sum, each) => sum + each, 0) / Math.max(1, numbers.length);
 
-/** Scenarios from tests are ordered with the long ones last, so the latest count for more if they were slower. */
+/** Scenarios from tests run shortest first, so use the mean of the recent durations if it exceeds the overall mean. */
 function usualOf(durations: readonly number[]): number {
   return Math.max(mean(durations), mean(durations.slice(-Math.max(3, Math.ceil(durations.length / 4)))));
 }

@@ -1,4 +1,4 @@
-/** What a failing run saw, for the edits of `--fix`. The values of rows stay here. */
+/** Summarizes a failing run as the `Evidence` from which `--fix` derives edits. Row values are not included. */
 import type { Evidence, SeenCall, SeenStep, SeenTable } from '../../core/text/race-evidence';
 import type { Row, Table } from '../database/database';
 import type { Answer, History, Run, Side, Step } from '../history/race';
@@ -19,7 +19,7 @@ export function evidenceOfRace(run: Run, { runs }: Pick<History, 'runs'>, subjec
   return { calls, tables: tablesOf(calls, [run, ...runs], subject), isCrash: false, ...(subject.isSqlite && { isSqlite: true }) };
 }
 
-/** The last write that outlived the killed call belongs together with those that a whole run makes after it. */
+/** Blames the killed call's last durable write and the writes that follow it in an uninterrupted run: they should be atomic. */
 export function evidenceOfCrash({ run, whole }: { readonly run: Run; readonly whole: Run }, subject: Subject): Evidence {
   const done = durableSteps(run.steps.slice(0, run.diedAfter).filter(({ side }) => side === 'a')).length;
   const together = durableSteps(whole.steps)
@@ -68,7 +68,7 @@ function seenStep(step: Step, isBlamed: boolean): readonly SeenStep[] {
   ];
 }
 
-/** With several databases, the name of a table starts with its Repo. A statement does not have that. */
+/** Strips the `Repo:` prefix that table names have when there are several databases. SQL statements do not use it. */
 const inStatements = (name: string): string => name.slice(name.indexOf(':') + 1);
 
 /** The first of `runs` is the one that failed. */
@@ -106,10 +106,10 @@ function seenTable({ name, primaryKey, foreignKeys, unbounded }: Table, runs: re
 
 const kindOf = (value: string) => (/^-?\d+(?:\.\d+)?$/.test(value) ? 'number' : /^\d{4}-\d\d-\d\d/.test(value) ? 'time' : 'other');
 
-/** A call that inserts more rows than these is an import, and has no one twin. */
+/** Only this many inserted rows are searched for duplicates. A call that inserts more is a bulk import, with no single duplicate pair. */
 const mostInserted = 40;
 
-/** Of the inserted rows, the two that are most alike. */
+/** Finds the two most similar inserted rows, and returns the columns in which they agree with each other and with the `earlier` rows. */
 function twinsOf(inserted: readonly Row[], earlier: readonly Row[]): SeenTable['twins'] {
   const agreeing = (x: Row, y: Row) => Object.keys(x).filter((column) => x[column] === y[column]);
   const [best] = inserted

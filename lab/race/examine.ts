@@ -19,9 +19,9 @@ import { LockLeft, orders, Trials } from './trials';
 
 export const defaultLimits: Limits = { steps: 500, schedules: 1000, rows: 10_000, callMs: 10_000 };
 
-/** Unless it is asked for, a second switch is tried only if that takes at most this many schedules. */
+/** Unless `switches` is set, a second context switch is explored only if that takes at most this many schedules. */
 const mostOptionalSchedules = 120;
-/** What these hold is the same wherever the calls run. */
+/** Stores whose state is the same whichever node a call runs on. */
 const clusterWide: readonly Store[] = ['sql', 'redis', 'pubsub', 'lock', 'mail', 'provider'];
 
 const isInMemory = (step: Step): boolean => isOperation(step) && !clusterWide.includes(step.store);
@@ -35,13 +35,13 @@ export class Examination {
   readonly #trials: Trials;
   #schedules = 0;
   #unfollowed = 0;
-  /** A wrong state without harm. It is reported only as long as there is none with harm. */
+  /** A failure with a wrong but harmless state. It is reported only until a harmful one is found. */
   #excused: RaceFailure | undefined;
   #switches: number[] = [];
   /** The most harmful failure of an interleaving so far, and how it is reported. */
   #worst: (Failed & { readonly reported: RaceFailure }) | undefined;
   readonly #explored: NodeCount[] = [];
-  /** The first of each kind. */
+  /** The first accepted failure of each kind. */
   readonly #accepted = new Map<FailureKind, Failed>();
 
   /** `beforeRun` may throw to end the examination. */
@@ -91,7 +91,8 @@ export class Examination {
   async #examine(): Promise<void> {
     const { nodes = [2, 1], optional, requiresWrite } = this.scenario;
     const main = nodes.includes(2) ? 2 : 1;
-    // Recorded calls ran one after the other without a restart. They are judged by rows, and two nodes do not share their memory.
+    // Recorded calls need no restarts, as their tests had none. They are judged by rows, and two nodes share no memory, so pause at local
+    // state only on one node.
     if (optional) [this.#trials.localPauses, this.#trials.keepsMemory] = [main === 1, true];
     if (requiresWrite) await this.#checkWrites(main);
     let serial = await this.#serial(main);
@@ -103,7 +104,7 @@ export class Examination {
     if (compares) await this.#serial(1);
     const agree = !compares || (await this.#compareNodes());
     if (agree) await this.#explore(main);
-    // On the database alone, a race shows on one node as it does on two.
+    // Explore one node only for in-memory state: a database-only race is the same on one node as on two.
     const isFound = agree && this.#isHarmFound();
     if (compares && !isFound && this.#trials.touchesMemory && this.#trials.localPauses) await this.#explore(1);
     if (agree) await this.#checkSubscribers(serial);
@@ -125,7 +126,7 @@ export class Examination {
   async #checkSubscribers(serial: readonly Run[]): Promise<void> {
     const { a, b } = this.scenario;
     for (const run of JSON.stringify(a) === JSON.stringify(b) ? serial.slice(0, 1) : serial) {
-      // The failure that the search found already shows this cause.
+      // Skip the check if the failure that the search found already shows an early read.
       if (this.#worst && earlyReadOf(this.#worst.run)) return;
       const early = await findEarlyRead(run, this.stage, this.beforeRun);
       if (early)
@@ -140,7 +141,7 @@ export class Examination {
     return runs;
   }
 
-  /** Restarts are slow, and needed only if what one run left in memory changes the next. */
+  /** Repeats the serial orders to see whether memory left by one run changes the next. Only then are the slow restarts turned on. */
   async #serialWithMemory(nodes: NodeCount, first: readonly Run[]): Promise<readonly Run[]> {
     const shapeOf = (runs: readonly Run[]) =>
       runs
@@ -148,7 +149,7 @@ export class Examination {
           steps.filter(({ store }) => ['sql', 'mail', 'provider'].includes(store)).map(({ side, label }) => side + label),
         )
         .join();
-    // Both rounds stay in the history, where they show which values differ anyway.
+    // Both rounds stay in the history, where they reveal nondeterministic values.
     const second = await this.#serial(nodes);
     this.#trials.keepsMemory = shapeOf(first) === shapeOf(second) && !first.some(isRefusedFirst);
     if (this.#trials.keepsMemory) return second;
@@ -157,7 +158,7 @@ export class Examination {
     return this.#serial(nodes);
   }
 
-  /** Decided on the rows as they are, or a changed password or time would look like no write. */
+  /** Throws unless call `b` changes rows when run alone. Compares raw rows: masking would hide a changed password or timestamp. */
   async #checkWrites(nodes: NodeCount): Promise<void> {
     const run = await this.#trials.run({ nodes, order: 'b' });
     this.#trials.add([run]);
@@ -174,7 +175,7 @@ export class Examination {
     const accepted = isAccepted(this.scenario, failed);
     if (accepted && !this.#accepted.has(failed.kind)) {
       this.#accepted.set(failed.kind, failed);
-      // Its race file has to accept this kind too.
+      // Rebuild the report of the worst failure, whose race file must now accept this kind too.
       if (this.#worst) this.#report(this.#worst);
     }
     return accepted;
@@ -193,7 +194,7 @@ export class Examination {
   async #explore(nodes: NodeCount): Promise<void> {
     const { a, b, optional, switches: asked } = this.scenario;
     const serial = orders.flatMap((order) => this.#trials.history.runs.find((run) => run.nodes === nodes && run.order === order) ?? []);
-    // A written setup fills the memory of the first node only. A recorded one only restores rows.
+    // A user-written setup fills only the first node's memory, so the nodes differ. A recorded setup only restores rows.
     const areNodesAlike = nodes === 1 || !this.#trials.touchesMemory || (a.kind === 'recorded' && isMirrored(serial));
     const isSymmetric = JSON.stringify(a) === JSON.stringify(b) && areNodesAlike;
     this.#explored.push(nodes);
@@ -213,7 +214,7 @@ export class Examination {
         else this.#unfollowed++;
         if (run.followed && switches + 1 < most) next.push(...successors(schedule, run.steps));
         await this.#consider(run);
-        // Without rows there is no telling one wrong state from another, and each hang takes long.
+        // Stop early: each hang is slow, and without a database wrong states cannot be ranked.
         if (this.#worst?.kind === 'hangs' || (this.#worst?.kind === 'state' && !this.stage.hasDatabase)) return;
       }
       switches++;
@@ -263,12 +264,15 @@ export class Examination {
     if (answersAre('unclear', this.scenario, failed)) this.#note(describeUnclear(failed, this.scenario, this.stage.names));
   }
 
-  /** Information is never the worst failure, or it would hide others of its weight. */
+  /** Adds an `info` failure, once per rule. It never becomes `#worst`, where it would hide other failures of equal harm. */
   #note(information: RaceFailure): void {
     if (!this.failures.some(({ rule }) => rule === information.rule)) this.failures.push(information);
   }
 
-  /** Returns whether there was a tie. */
+  /**
+   * Reports ordering ties (two rows with one position value), and excludes their columns from later comparisons. Returns whether there were
+   * any.
+   */
   #ignoreTies(failed: Failed): boolean {
     const ties = tiesOf(this.#trials.history, failed.run);
     for (const tie of ties) {

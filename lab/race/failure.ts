@@ -1,4 +1,4 @@
-/** A confirmed failure as it is reported: its rule, its message, the place of its cause and its steps. */
+/** Builds the report for a confirmed failure: rule, message, location of the cause and steps. */
 
 import { shortened } from '../../core/text/words';
 import type { Place } from '../history/place';
@@ -58,14 +58,17 @@ const excuses: Readonly<Record<Excuse, string>> = {
   order: 'Only the order of the rows differs.',
 };
 
-/** The write of a get-or-create repeats in a serial order too, unless it follows its check. Siblings are no double submit. */
+/**
+ * Qualifies the call names. The write of a get-or-create is named with its check, without which it repeats in a serial order too. A call on
+ * a similar row is marked, so that it does not read as a double submit.
+ */
 function withChecks(names: Names, scenario: Scenario): Names {
   const titled = (side: Side, call = scenario[side]) =>
     call.kind === 'recorded' && call.after ? `${names[side]} after ${call.after}` : names[side];
   return { a: titled('a'), b: scenario.derived === 'sibling' || scenario.derived === 'copy' ? 'itself on a similar row' : titled('b') };
 }
 
-/** It loses its race file, since the scenario passes. */
+/** Downgrades a failure to `info`, and drops its race file because the scenario passes. */
 function asInformation({ raceFile: _, raceFileWithheld: __, ...failure }: RaceFailure, why: string): RaceFailure {
   return { ...failure, severity: 'info', rank: 0, message: `${failure.message} ${why}` };
 }
@@ -86,13 +89,13 @@ export function savedAs(
   return { raceFile, ...(!scenario.revealsRaceFile && holdsSecrets(raceFile.text, scenario, run) && { raceFileWithheld: true }) };
 }
 
-/** A mail too many is no error, unless two successes are one by themselves. */
+/** Whether the failure is only an extra mail, and so a warning. False if both calls succeeding is itself an error. */
 function isMinor(failed: Failed, scenario: Scenario): boolean {
   if (!failed.isOnlyMail) return false;
   return !failed.bothSucceed || (scenario.accept === undefined && /harmless|unclear/.test(twoSuccesses(scenario, failed) ?? ''));
 }
 
-/** It has no race file, since that would pass. */
+/** Reports two rows with the same ordering value as `info`. There is no race file, because it would pass. */
 export function describeTie({ table, column, value }: Tie, failed: Failed, scenario: Scenario, names: Names): RaceFailure {
   const { cause, ...evidence } = evidenceOf('schedule', failed, scenario, names);
   return {
@@ -105,7 +108,7 @@ export function describeTie({ table, column, value }: Tie, failed: Failed, scena
   };
 }
 
-/** Two successes that may or may not matter. It has no race file, since the scenario passes. */
+/** Reports as `info` that both calls succeed when the harm is unknown. There is no race file, because the scenario passes. */
 export function describeUnclear(failed: Failed, scenario: Scenario, names: Names): RaceFailure {
   const { cause, ...evidence } = evidenceOf('schedule', failed, scenario, names);
   const { rule, message } = scheduleProblem(failed, evidence.calls);
@@ -147,7 +150,7 @@ function causeText({ read, write }: StaleRead, { frame, argument }: Cause, steps
   if (!argument && read.effect !== 'read')
     return `The other call runs between \`${read.label}\` here and ${write ? `\`${write.label}\`` : 'the next step'}.`;
   if (!argument && isAction(frame.function)) return `In this action, \`${read.label}\` is stale ${when}.`;
-  // The steps of an `Ecto.Multi` have only the line that runs it.
+  // The steps of an `Ecto.Multi` all point to the line that runs the transaction.
   if (!argument && runsTransaction(frame, steps)) return `This line runs a transaction whose \`${read.label}\` is stale ${when}.`;
   if (!argument) return `What is read here is stale ${when}.`;
   const loader = isRecorded ? 'Netsplit loads it before the call, as a caller would' : 'it is loaded before the call';
@@ -209,7 +212,9 @@ function exceptions(run: Run): readonly string[] {
   });
 }
 
-/** A recorded setup has all rows of its test. */
+/**
+ * Whether the race file's text may contain secrets. A recorded setup includes every row of its test, so any secret in those rows counts.
+ */
 function holdsSecrets(text: string, { setup }: Scenario, run: Run): boolean {
   if (text.includes('Netsplit.Request.run') && /\bsession: |\{"(?:cookie|authorization|[\w-]{0,40}(?:key|token))",/.test(text)) return true;
   if (maskSource(text) !== text || holdsSecretOf([run], text)) return true;

@@ -9,7 +9,7 @@ export async function withFormattedFiles(result: ScenarioResult, node: LabNode):
   const formatted = async (failure: RaceFailure): Promise<RaceFailure> => {
     const { raceFile } = failure;
     if (!raceFile) return failure;
-    // After an interrupt the node may be gone, and the failure is still worth its report.
+    // After an interrupt the node may be gone. Keep the unformatted text, so that the failure is still reported.
     const text = await node.call(format, { text: raceFile.text }).catch(() => raceFile.text);
     return { ...failure, raceFile: { ...raceFile, text } };
   };

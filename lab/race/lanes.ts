@@ -1,16 +1,16 @@
-/** Runs scenarios side by side. A lane has its own nodes and scratch databases, and runs one scenario at a time. */
+/** Runs scenarios in parallel. A lane is a worker with its own nodes and scratch databases that runs one scenario at a time. */
 import type { Connections } from '../database/isolation';
 import type { Machine } from '../nodes/machine';
 
-/** With fewer, a lane takes longer to start than it saves. */
+/** With fewer scenarios than this, a lane takes longer to start than it saves. */
 const scenariosPerLane = 20;
-/** The CLI judges the runs of all lanes on one thread. */
+/** Capped because the CLI judges the runs of all lanes on one thread. */
 const mostLanes = 4;
 const bytesPerLane = 1e9;
 
-/** `connections` are those of the database server while one lane runs. */
+/** Returns how many lanes to run. `connections` is the database server's usage with one lane running. */
 export function laneCount(scenarios: number, { cores, bytes }: Machine, connections?: Connections): number {
-  // Half of the free ones are left to the server's other users, such as another shard.
+  // Leave half of the free connections to the server's other clients, such as another shard.
   const served = connections ? 1 + connections.free / 2 / connections.own : mostLanes;
   return Math.max(1, Math.floor(Math.min(mostLanes, cores, scenarios / scenariosPerLane, bytes / bytesPerLane, served)));
 }
@@ -31,7 +31,7 @@ export class Lanes<Lane> {
     return [...this.#open];
   }
 
-  /** It takes part in the work that is under way. */
+  /** Adds a lane, which immediately joins a `map` that is in progress. */
   add(lane: Lane): void {
     this.#open.push(lane);
     this.#onOpen?.(lane);
@@ -51,7 +51,7 @@ export class Lanes<Lane> {
     };
     const working = this.#open.map(drain);
     this.#onOpen = (lane) => working.push(drain(lane));
-    // The list grows meanwhile.
+    // Not `Promise.all`: `add` may append to `working` during the wait.
     for (const lane of working) await lane;
     if (errors.length > 0) throw errors[0];
     return results;

@@ -1,4 +1,4 @@
-/** Starts the further lanes of a run. The first lane goes on meanwhile, and one that cannot start only costs time. */
+/** Starts extra lanes (parallel workers) while the first keeps running. A lane that fails to start only makes the run slower. */
 import { mask } from '../../core/text/mask';
 import { LabError } from '../error';
 import type { Lab, LabOptions } from '../lab';
@@ -13,7 +13,7 @@ interface Work {
   /** The first lane. */
   readonly runner: Runner;
   readonly scenarios: number;
-  /** The `ebin` directories that get pauses. */
+  /** The `ebin` directories of the dependencies to instrument with pause points. */
   readonly dependencies: readonly string[];
 }
 

@@ -1,4 +1,4 @@
-/** Adds what the calls of a run did outside the database to its rows, as lab/history/effects.ts describes. */
+/** Adds a run's external effects, such as mail and jobs, to its rows as pseudo-tables. See lab/history/effects.ts. */
 import { effectTable } from '../history/effects';
 import type { Rows, Step } from '../history/race';
 import { type NoArgument, request } from '../nodes/protocol';
@@ -6,7 +6,7 @@ import type { Scenario } from './scenario';
 
 export interface Collected {
   readonly rows: readonly { readonly table: string; readonly row: Rows[string][number] }[];
-  /** The functions of mocks, and the requests, that had no answer. */
+  /** The mock functions and HTTP requests that were called but had no stub. */
   readonly unanswered: readonly string[];
 }
 
@@ -15,7 +15,10 @@ export const collectEffects = request<{ nodes: readonly string[] }, Collected>('
 
 const isJobs = (table: string): boolean => /(?:^|[.:])oban_jobs$/.test(table);
 
-/** What `ignore` says of `oban_jobs` holds for the tables of its workers, and `mail` stands for all mail. `keys` gets their keys. */
+/**
+ * Adds the effects as pseudo-tables, and splits `oban_jobs` into one table per worker, whose primary key is added to `keys`. `ignore`
+ * entries for `oban_jobs` apply to those tables too, and `mail` ignores all mail.
+ */
 export function withEffects(rows: Rows, effects: Collected['rows'], ignore: readonly string[], keys: Record<string, string>): Rows {
   const all = new Map<string, Rows[string][number][]>();
   const add = (table: string, row: Rows[string][number]) => all.get(table)?.push(row) ?? all.set(table, [row]);
@@ -30,7 +33,7 @@ export function withEffects(rows: Rows, effects: Collected['rows'], ignore: read
   return Object.fromEntries([...others, ...all]);
 }
 
-/** The line that makes a module a mailer says nothing about the mail. */
+/** Drops the mailer's generated frames from a mail step, so that it points at the sender rather than at the mailer's `use` line. */
 export function atSender(step: Step): Step {
   const sender =
     step.store === 'mail'

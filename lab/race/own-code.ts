@@ -1,4 +1,4 @@
-/** Which of the application's functions write, and which of them a written scenario runs. */
+/** Finds which of the application's functions write to the database, and which ones a user-written scenario runs. */
 import type { Place } from '../history/place';
 import type { Run } from '../history/race';
 import { type NoArgument, request } from '../nodes/protocol';
@@ -7,9 +7,9 @@ import type { Code, Scenario } from './scenario';
 
 /** A public function of the application. */
 export interface PublicFunction extends Place {
-  /** `Shop.buy` */
+  /** The qualified name without arity: `Shop.buy`. */
   readonly name: string;
-  /** Null for an action of Ash. */
+  /** `null` for an Ash action. */
   readonly arity: number | null;
   /** Whether it calls a writing function of a Repo or runs raw SQL that may write, itself or through private functions. */
   readonly writes: boolean;
@@ -22,12 +22,12 @@ export async function readCode(node: Pick<Vm, 'call'>): Promise<Code> {
   return { modules, writers: listed(functions.filter(({ writes }) => writes)) };
 }
 
-/** `Shop.buy/2`, or for an action `Shop.Item.sell`. */
+/** Formats a function as `Shop.buy/2`, or an Ash action as `Shop.Item.sell`. */
 export const withArity = (name: string, arity: number | null): string => (arity === null ? name : `${name}/${arity}`);
 
 export const isAction = (name: string): boolean => /\.\w+[?!]?$/.test(name);
 
-/** In the order of the source. A function with default arguments is listed once. */
+/** Sorts functions by file and line. A function with default arguments is listed once, with its highest arity. */
 export function listed(functions: readonly PublicFunction[]): Code['writers'] {
   const byArity = [...functions].sort((x, y) => (x.arity ?? 0) - (y.arity ?? 0));
   return [...new Map(byArity.map((found) => [`${found.name} ${found.line}`, found])).values()]
@@ -42,7 +42,10 @@ export function functionsIn({ steps }: Run, modules: ReadonlySet<string>): reado
   return steps.flatMap(({ stack }) => stack.map((frame) => frame.function)).filter((name) => modules.has(moduleOf(name)));
 }
 
-/** The function that a call names, which a tail call takes off the stack. `name` is as written, so it may start with an alias. */
+/**
+ * Resolves the function that a scenario calls directly, which a tail call would hide from stack traces. `name` is as written, so it may
+ * start with an alias.
+ */
 export function functionCalled(name: string, { prelude }: Scenario, modules: ReadonlySet<string>): readonly string[] {
   const written = moduleOf(name);
   if (modules.has(written)) return [name];

@@ -9,8 +9,8 @@ import type { FailureKind, Scenario } from './scenario';
 export type Accepted = ReadonlyMap<FailureKind, string>;
 
 /**
- * Undefined if a part has no source text. The file holds one failure, so that it passes once that is fixed: a crash is not interleaved, and an
- * interleaving is not crashed.
+ * Returns `undefined` if part of the scenario has no source text. The file tests either the crash or the interleaving, not both, so that it
+ * passes once this one failure is fixed.
  */
 export function raceFileOf(
   scenario: Scenario,

@@ -20,7 +20,10 @@ import { withSharedCauses } from './same-cause';
 import type { Plan, Scenario } from './scenario';
 import { screen } from './screen';
 
-/** `node` boots the nodes if they are not up yet, and returns the first. `warmUp` prepares them meanwhile. Neither starts the application. */
+/**
+ * Produces the scenarios of a run. In its context, `node` boots the nodes if needed and returns the first, and `warmUp` prepares them in
+ * the background. Neither starts the application.
+ */
 export interface Planner {
   (context: {
     readonly lab: Lab;
@@ -30,20 +33,20 @@ export interface Planner {
     status?: LabOptions['status'];
   }): Promise<Plan>;
   readonly runsTests?: boolean;
-  /** A plan without scenarios, if that is known before the project is compiled. */
+  /** Returns an empty plan if it is clear without compiling that there is nothing to race. */
   withoutLab?(root: string): Plan | undefined;
 }
 
 export interface RaceOptions extends LabOptions, RunOptions {
-  /** These hold for every scenario, in place of its own. */
+  /** Settings that replace those of every scenario. */
   readonly overrides?: Pick<Scenario, 'nodes' | 'switches' | 'accept' | 'limits' | 'revealsRaceFile'>;
-  /** These are added to every scenario's own. */
+  /** `ignore` and `pauseIn` are appended to each scenario's own lists. */
   readonly ignore?: readonly string[];
   readonly pauseIn?: readonly string[];
   readonly shard?: Shard | undefined;
   /** One scenario at a time. */
   readonly serial?: boolean;
-  /** Makes more experiments on the nodes of a run that has finished. */
+  /** Called after a complete run while its nodes are still up, to run further experiments. */
   readonly afterwards?: (finished: Finished) => Promise<void>;
   /** Chooses the findings of a finished run for which edits are tried. */
   readonly toFix?: ((report: RaceReport) => Promise<readonly RaceTarget[]>) | undefined;
@@ -52,7 +55,7 @@ export interface RaceOptions extends LabOptions, RunOptions {
 const unknownOban =
   'This version of Oban is not recognised. If it skips the lock of unique jobs in testing mode, a job that is inserted twice may be a false failure.';
 
-/** An abort during the scenarios ends the run with the results so far. Before them it rejects. */
+/** An abort during the scenarios resolves with the results so far. An earlier abort rejects. */
 export async function race(planner: Planner, options: RaceOptions): Promise<RaceReport> {
   const root = findProjectRoot(options.cwd);
   const empty = planner.withoutLab?.(root);
@@ -77,7 +80,7 @@ export async function race(planner: Planner, options: RaceOptions): Promise<Race
         await lab.connect(runner.nodes);
         return runner.instrument(dependenciesToPause(lab, new Set(options.pauseIn)));
       });
-      // Its error counts only if there are scenarios.
+      // Avoid an unhandled rejection: `warming` is awaited only if there are scenarios.
       warming.catch(() => {});
     };
     const planned = await planner({
@@ -113,7 +116,8 @@ export async function race(planner: Planner, options: RaceOptions): Promise<Race
     const notes = [...(plan.notes ?? []), ...unpaused.map(({ module, reason }) => `${module} has no pauses: ${reason}.`)];
     if (!(await runner.enableObanLock())) notes.push(unknownOban);
     const lanes = new Lanes(runner);
-    // A written race may use any store, and clear it in its setup. An application that is raced on one node may start only once.
+    // Run in parallel only for recorded two-node scenarios. A user-written race may use and clear any shared store, and an application
+    // raced on one node may not allow a second instance.
     if (planner.runsTests && !options.serial && scenarios.every(({ nodes }) => nodes?.includes(2) ?? true))
       await addLanes(lanes, { lab, runner, scenarios: scenarios.length, dependencies }, options);
     if (hasDerived) {
@@ -159,11 +163,11 @@ function notingFunctions(stage: Stage, scenario: Scenario, modules: ReadonlySet<
     for (const name of functionsIn(done, modules)) ran.add(name);
     return done;
   };
-  // The stage may have getters.
+  // Inherit instead of spreading, to preserve the stage's getters.
   return Object.assign(Object.create(stage), { run });
 }
 
-/** A written scenario that only crashes stays in the plan, and is skipped. */
+/** Removes crash checks from the plan. A user-written crash-only scenario stays, so that it is reported as skipped. */
 function withoutCrashes(plan: Plan): Plan {
   const kept = plan.scenarios.filter(({ crashes, optional }) => !(crashes === 'only' && optional));
   return { ...plan, scenarios: kept.map(({ crashes, ...scenario }) => (crashes === 'only' ? { ...scenario, crashes } : scenario)) };
@@ -179,7 +183,7 @@ function withOptions(scenario: Scenario, { overrides, ignore = [], pauseIn = [] 
   };
 }
 
-/** They carry the statements to the database, where the pauses and the guard are already. */
+/** Not allowed in `--pause-in`: these libraries run the SQL statements, which are already paused and guarded. */
 const databaseLibraries = ['db_connection', 'postgrex', 'exqlite', 'ecto', 'ecto_sql', 'ecto_sqlite3'];
 
 function dependenciesToPause({ project }: Lab, names: ReadonlySet<string>): readonly string[] {

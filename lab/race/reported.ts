@@ -13,19 +13,19 @@ export interface ShownStep {
   readonly process?: string;
   readonly label: string;
   readonly place?: Place;
-  /** No operation: the process of call `a` dies here. Call `b` is then its retry. */
+  /** Marks the point at which call `a` is killed, rather than an operation. Call `b` is then its retry. */
   readonly dies?: true;
 }
 
-/** Where the two calls collide. It is in no report. */
+/** Where the two calls conflict. Not included in reports. */
 export interface Conflicts {
-  /** The lines on the way to a write that both calls made, each without having seen the other's. */
+  /** The stack lines that lead to a write that both calls made, each without seeing the other's. */
   readonly bothWrite: readonly Place[];
   /** The statement that went stale, and the innermost line that runs it. */
   readonly staleRead?: { readonly label: string; readonly place: Place | undefined; readonly isArgument: boolean };
-  /** Both calls pass a check that refuses one in any serial order. */
+  /** Set if both calls pass a check that rejects one of them in every serial order. */
   readonly bothSucceed?: true;
-  /** If the call updates the table of its stale read: where, and the columns that the calls change there. */
+  /** Set if the call updates the table of its stale read: the update's location, and the columns that the calls change in that table. */
   readonly staleRow?: { readonly update: Place; readonly columns: readonly string[]; readonly isArgument: boolean };
 }
 
@@ -47,14 +47,14 @@ export interface RaceFailure {
   readonly differences: readonly string[];
   /** A stored number is wrong. Such failures are most often real, so reports list them first. */
   readonly differsInAmount?: true;
-  /** Set if the run itself shows what to do. */
+  /** Advice on what to do, if the run alone determines it. */
   readonly remedy?: string;
   /** Of two failures at one line, the one with the lower rank is shown. */
   readonly rank: number;
-  /** Absent if the arguments of a recorded call cannot be written down. */
+  /** Absent if part of the scenario, such as a recorded call's arguments, has no source form. */
   readonly raceFile?: { readonly name: string; readonly text: string };
   /** The race file holds secrets, so it may be saved but not put into a report. */
   readonly raceFileWithheld?: true;
-  /** What edits are built from. No report has it. */
+  /** The input for generating candidate edits. Not included in reports. */
   readonly evidence?: Evidence;
 }

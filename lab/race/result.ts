@@ -1,4 +1,4 @@
-/** What `netsplit race` found: plain data for the reports and the editor. Types only. */
+/** Types for the results of `netsplit race`: plain data for the reports and the editor. */
 import type { NodeCount, Side } from '../history/race';
 import type { Fix } from './proof/edit';
 import type { RaceFailure } from './reported';
@@ -16,17 +16,17 @@ export interface ScenarioResult {
   readonly failures: readonly RaceFailure[];
   /** The kinds of failure that occurred but that the scenario accepts. */
   readonly accepted: readonly FailureKind[];
-  /** The runs that were judged, with the serial orders. */
+  /** The number of runs that were judged, including the serial orders. */
   readonly schedules: number;
   /** All schedules with up to this many forced switches were tried. */
   readonly switches: number;
-  /** The points at which a call was killed and run again. Absent if crashes were not tried. */
+  /** The number of points at which a call was killed and retried. Absent if crashes were not tried. */
   readonly crashes?: number;
   /** The numbers of nodes on which interleavings were tried. */
   readonly nodes: readonly NodeCount[];
-  /** What the calls returned when `a` ran before `b`, without any data: `{:ok, _}`, or `a value`. */
+  /** The shape of each call's result when `a` ran before `b`, with data removed: `{:ok, _}` or `a value`. */
   readonly returned?: Readonly<Record<Side, string>>;
-  /** What qualifies the result, such as values that were not compared. */
+  /** Caveats about the result, such as values that were not compared. */
   readonly notes: readonly string[];
   readonly durationMs: number;
 }
@@ -55,7 +55,7 @@ export interface Writes {
 export interface Coverage {
   /** The application's own functions that ran in the scenarios that were judged. */
   readonly functions: readonly string[];
-  /** Its public functions that write. */
+  /** How many of the application's public writing functions were raced. */
   readonly writers: { readonly raced: number; readonly total: number };
   readonly writes?: Writes;
   readonly change?: Change;
@@ -75,7 +75,7 @@ export interface RaceReport extends Pick<Plan, 'unexercised'> {
   readonly areCrashesOff?: boolean;
   /** One for each finding that was chosen to be fixed, in that order. */
   readonly fixes?: readonly Fix[];
-  /** How long trying their edits took. */
+  /** The time spent trying candidate edits. */
   readonly proofMs?: number;
   /** Why the run ended before all scenarios had run. */
   readonly stopped?: 'interrupted' | 'time-budget' | 'error';

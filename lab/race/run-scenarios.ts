@@ -15,9 +15,9 @@ import type { Limits, Scenario } from './scenario';
 
 export interface RunOptions {
   readonly signal?: AbortSignal | undefined;
-  /** False: no call is crashed. */
+  /** Set to false to turn off crash-and-retry checks. */
   readonly crashes?: boolean;
-  /** Counts from the first scenario. */
+  /** The time budget, measured from the start of the first scenario. */
   readonly budgetMs?: number | undefined;
   readonly onEvent?: (event: RaceEvent) => void;
 }
@@ -30,7 +30,7 @@ export async function runScenarios(
   { signal, budgetMs = Number.POSITIVE_INFINITY, onEvent, crashes: mayCrash = true }: RunOptions,
 ): Promise<Pick<RaceReport, 'results' | 'stopped'>> {
   const start = performance.now();
-  /** Of the scenarios that have ended. */
+  /** The durations of the finished scenarios, in milliseconds. */
   const durations: number[] = [];
   let stop: Stop | undefined;
 
@@ -46,7 +46,7 @@ export async function runScenarios(
       const raced = examination?.summary ?? { failures: [], accepted: [], schedules: 0, switches: 0, nodes: [], notes: [] };
       const found = crashes?.addedTo(raced) ?? raced;
       const summary = { ...found, failures: found.failures.map((failure) => ifLikely(failure, scenario)) };
-      // A refusal may be the cause of any failure.
+      // Discard the failures if the fence blocked an access, which may have caused any of them.
       if (met.length > 0 && status !== 'not-run') {
         const why = `${metText(met)}. Stub that in this Mix environment, or run without --offline.`;
         return {
@@ -89,7 +89,7 @@ export async function runScenarios(
       return doubt ? result(undecided, `unstable: ${doubt}. Leave out what varies with --ignore or in \`observe\`.`) : result('passed');
     } catch (error) {
       const asked = stopOf(error, signal);
-      // The end of the time budget must not excuse the error of another lane.
+      // Running out of time must not overwrite an error from a parallel scenario.
       if (asked?.why === 'time-budget') stop ??= asked;
       else if (asked) stop = asked;
       else if (error instanceof ScenarioError)

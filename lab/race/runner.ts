@@ -14,7 +14,7 @@ import { withArity } from './own-code';
 import type { Call, Limits, Scenario, Source } from './scenario';
 import { Tables } from './tables';
 
-/** This scenario cannot be judged. Others can. */
+/** An error that prevents judging one scenario. The run continues with the others. */
 export class ScenarioError extends LabError {}
 
 export interface Unpaused {
@@ -30,7 +30,10 @@ export interface RunRequest {
   readonly isRetry?: boolean;
   /** In a serial order: kill call `a` after this many steps, unless it has returned. */
   readonly crashAfter?: number;
-  /** Whether a commit runs before or after the call's other processes. With either, their memory is read in place of `observe`. */
+  /**
+   * Whether to schedule commits before or after the call's other processes. If set, those processes' memory is read instead of running
+   * `observe`.
+   */
   readonly commits?: 'first' | 'last';
   /** Restart the application even if no write to its memory was seen. */
   readonly restart: boolean;
@@ -38,7 +41,7 @@ export interface RunRequest {
   readonly keepsMemory: boolean;
   /** Whether to pause at operations on a node's own memory, such as ETS. */
   readonly localPauses: boolean;
-  /** The run is compared with one of edited code, so random values must not depend on their line. */
+  /** Whether the run is compared across an edit. If so, random values must not depend on line numbers, which the edit shifts. */
   readonly spansEdit?: boolean;
   /** How long timers may still fire before the state is read. */
   readonly lingerMs: number;
@@ -46,19 +49,19 @@ export interface RunRequest {
 
 export interface Repeated {
   readonly successes: number;
-  /** A call is refused if it raises, returns an error or changes no row. */
+  /** Why repeating stopped. `refused`: a call raised, returned an error or changed no row. `bound`: the count or time limit was reached. */
   readonly ending: 'refused' | 'bound' | 'timeout';
 }
 
 /** A scenario that is loaded into the nodes. */
 export interface Stage {
-  /** Without runs. */
+  /** The scenario's initial history, with no runs yet. */
   readonly history: History;
   readonly hasDatabase: boolean;
   /** `Shop.buy/2`, or the source of a call that is no plain function call. */
   readonly names: Readonly<Record<Side, string>>;
   readonly isSqlite?: boolean;
-  /** As of the last run. */
+  /** Returns the database's tables as of the last run. */
   tables(): readonly Table[];
   /** Whether a run before the last one wrote to memory. */
   wroteMemory(): boolean;
@@ -107,14 +110,14 @@ const conduct = request<Conduct, Conducted>('Netsplit.Race.Conductor', 'run');
 const lockWaits = request<{ count: number }>('Netsplit.Race.Conductor', 'lock_waits');
 const asksLockWaits = event<null>('race_lock_waits');
 
-/** Fixtures may hash passwords and load much code. */
+/** The minimum timeout for a setup. Fixtures may hash passwords and load a lot of code. */
 const leastSetupMs = 60_000;
 
 export class Runner {
   #runs = 0;
   /** How many nodes run the application. */
   #running = 0;
-  /** The rows with those that the application wrote when it started. */
+  /** The database snapshot taken after the first startup, including rows that the application wrote while starting. */
   #started: Snapshot | undefined;
   #hasMetFence = false;
   readonly #paths = new Map<string, string>();
@@ -126,7 +129,7 @@ export class Runner {
 
   /** Boots two nodes, or one for SQLite. One scheduler each makes the order in which woken processes run repeatable. */
   static async boot(lab: Lab): Promise<Runner> {
-    // Other projects copy their files while their databases are migrated.
+    // Wait for the database only if it may be SQLite, so that other projects copy their files during the migrations.
     const mayBeEmbedded = lab.project.dependencies.some((ebin) => path.basename(path.dirname(ebin)) === 'ecto_sqlite3');
     if (mayBeEmbedded) await lab.isolated;
     const count = mayBeEmbedded && lab.database?.isEmbedded ? 1 : 2;
@@ -136,14 +139,17 @@ export class Runner {
     ];
     const [first] = nodes;
     first.on(asksLockWaits, () => {
-      // If the database or the node is gone, the run fails by itself.
+      // Ignore errors: if the database or the node is gone, the run fails anyway.
       const count = lab.database?.lockWaits().catch(() => 0) ?? Promise.resolve(0);
       count.then((waits) => first.call(lockWaits, { count: waits })).catch(() => {});
     });
     return new Runner(lab, nodes);
   }
 
-  /** Puts pauses into the project and these `ebin` directories. The second node loads what the first has compiled. */
+  /**
+   * Inserts pause points into the project and these `ebin` directories, and returns the modules where that failed. The second node loads
+   * what the first compiled.
+   */
   async instrument(dependencies: readonly string[]): Promise<readonly Unpaused[]> {
     let unpaused: readonly Unpaused[] = [];
     for (const node of this.nodes) unpaused = [...(await node.call(instrument, { dependencies })), ...(await node.call(watchEffects, {}))];
@@ -156,7 +162,7 @@ export class Runner {
     return true;
   }
 
-  /** Starts the application on all nodes. The first run does so otherwise. */
+  /** Starts the application on all nodes now, instead of on the first run. */
   async start(): Promise<void> {
     await this.#reset(this.nodes, false, undefined);
   }
@@ -168,7 +174,10 @@ export class Runner {
     await this.lab.stop();
   }
 
-  /** Tells what the fence refuses from now on. An application that has met it is stopped first: it may still be retrying or crashing. */
+  /**
+   * Calls `onMet` for each access that the fence blocks from now on. An application that was blocked earlier is stopped first: it may still
+   * be retrying or crashing.
+   */
   async watchFence(onMet: (target: string) => void): Promise<void> {
     const { fence } = this.lab;
     if (!fence) return;
@@ -207,7 +216,7 @@ export class Runner {
       const left = await Promise.all(this.nodes.map((node) => node.call(clean, {})));
       const dirty = left.some((node) => node.dirty);
       wroteMemory ||= dirty && isRestored;
-      // Without restarts, two calls on one node leave the other node running.
+      // To avoid a restart, keep the second node running during a one-node run.
       const running = keepsMemory && this.#running === 2 ? this.nodes : live;
       if (left.slice(0, running.length).some((node) => node.down)) this.#running = 0;
       const restarted = await this.#reset(running, scenario.restart !== false && !keepsMemory && (restart || dirty), snapshot);
@@ -252,7 +261,7 @@ export class Runner {
         crash_after: crashAfter,
       };
       const done = await first.call(conduct, { nodes, calls, serial, prefix: serial ? calls.slice(0, 1) : prefix, ...options });
-      // Whatever is still running may hold locks and connections.
+      // Force a restart: processes that are still running may hold locks and connections.
       if (done.ending !== 'returned') this.#running = 0;
       if (done.ending === 'too_many_steps')
         throw new ScenarioError(`the calls take more than ${limits.steps} steps. Race smaller calls, or raise --max-steps.`);
@@ -317,14 +326,15 @@ export class Runner {
     };
   }
 
-  /** Returns undefined if no part is source text. */
+  /** Compiles and loads the scenario's source parts, and returns the names of its calls. Returns `undefined` if no part is source text. */
   async #compile(scenario: Scenario): Promise<Names | undefined> {
     const parts = (['prelude', 'setup', 'a', 'b', 'observe'] as const).flatMap((name) => {
       const part = scenario[name];
       return part?.kind === 'source' ? [[name, part] as const] : [];
     });
     if (parts.length === 0) return undefined;
-    // A race file has been parsed. Its text is printed from the AST, which Elixir gets wrong for some escapes.
+    // Skip parts from a race file. They are already parsed, and their text is printed from the AST, which Elixir gets wrong for some
+    // escapes.
     for (const [, { text }] of parts.filter(([, { quoted }]) => quoted === undefined)) {
       const error = await this.nodes[0].call(syntaxError, { text });
       if (error !== null) throw new ScenarioError(`\`${text}\` is not valid Elixir: ${error}`);
@@ -343,7 +353,7 @@ export class Runner {
   async #reset(live: readonly LabNode[], isAsked: boolean, snapshot: Snapshot | undefined): Promise<boolean> {
     const { lab } = this;
     const isUp = !isAsked && this.#running === live.length;
-    // A statement that a connection has prepared names its types by OID.
+    // Restart if the restore dropped types: prepared statements refer to types by OID.
     if (isUp && !(await this.#restore(snapshot))?.droppedTypes) return false;
     this.#running = 0;
     await lab.stop();
@@ -358,12 +368,12 @@ export class Runner {
   async #restore(recorded: Snapshot | undefined) {
     const { database, signal } = this.lab;
     return database?.restore(recorded ?? this.#started ?? database.initial).catch((error) => {
-      // The state of another test may well be restorable.
+      // Fail only this scenario: the snapshots of other tests may still restore.
       throw recorded && error instanceof LabError && !signal.aborted ? new ScenarioError(error.message) : error;
     });
   }
 
-  /** The agent knows absolute paths. */
+  /** Converts the agent's absolute stack paths to paths relative to the project root. */
   #located<T extends object>(item: T): T {
     if (!('stack' in item)) return item;
     const relative = (frame: Frame): Frame => {

@@ -1,11 +1,14 @@
-/** A request also fails where the call that it makes fails by itself. That is one cause, and it is reported at the call. */
+/** If a web request fails because a function that it calls has a race, reports both failures as one, at that function. */
 import type { Place } from '../history/place';
 import type { RaceFailure, ScenarioResult } from './result';
 
 const isRequest = ({ scenario: { a } }: ScenarioResult) => a.kind === 'recorded' && a.parameters !== undefined;
 const isAt = (x: Place | undefined, y: Place | undefined) => x !== undefined && x.path === y?.path && x.line === y.line;
 
-/** Moves such failures to the call's place and ranks them after it, so that one finding, comment or baseline entry covers both. */
+/**
+ * Moves a request's failure to the location of the call failure that explains it, and ranks it lower. One finding, suppression comment or
+ * baseline entry then covers both.
+ */
 export function withSharedCauses(results: readonly ScenarioResult[]): ScenarioResult[] {
   const ofCalls = results.flatMap((result) => (isRequest(result) ? [] : result.failures));
   const moved = (failure: RaceFailure): RaceFailure => {
@@ -18,7 +21,7 @@ export function withSharedCauses(results: readonly ScenarioResult[]): ScenarioRe
 function explains(call: RaceFailure, request: RaceFailure): boolean {
   const [inner, outer] = [call.conflicts?.staleRead, request.conflicts?.staleRead];
   if (!inner || !outer || call.rule !== request.rule || call.severity !== request.severity) return false;
-  // A check that only the request makes needs a cure of its own.
+  // A check that only the request makes needs its own fix.
   if (request.conflicts?.bothSucceed && !call.conflicts?.bothSucceed) return false;
   const isSameRead = inner.isArgument ? inner.label === outer.label : isAt(inner.place, outer.place);
   return isSameRead && isAt(call.write ?? call.place, request.write ?? request.place);

@@ -1,4 +1,4 @@
-/** What is raced: two calls, the state that they start from, and what is read afterwards. Types only. */
+/** Types for race scenarios: two calls, their initial state, and what to observe afterwards. */
 
 import type { Snapshot } from '../database/database';
 import type { Place } from '../history/place';
@@ -10,27 +10,27 @@ export interface Source {
   readonly text: string;
   /** From a race file: the AST in the external term format, as base64. It has the file's line numbers, which `text` has lost. */
   readonly quoted?: string;
-  /** Where the text stands in a race file; absent for the command line. */
+  /** The location in the race file. Absent for source from the command line. */
   readonly place?: Place;
 }
 
 /** A call that a test made. The agent runs it with `Netsplit.Replay.call(module, function, arguments)`. */
 export interface RecordedCall {
   readonly kind: 'recorded';
-  /** As Elixir prints it: `Shop.Orders`. */
+  /** The module name as Elixir prints it: `Shop.Orders`. */
   readonly module: string;
   readonly function: string;
-  /** Null for an action of Ash: `module` is its resource, and `function` its name. */
+  /** `null` for an Ash action. Then `module` is the resource and `function` is the action. */
   readonly arity: number | null;
-  /** Of a get-or-create: the call that found nothing, as `Shop.get/1`. */
+  /** For a get-or-create: the preceding lookup that found nothing, such as `Shop.get/1`. */
   readonly after?: string;
-  /** Set for a request, whose action is `function`: its parameters and assigns as source, without its path and headers. */
+  /** For a web request: its parameters and assigns as source, without the path and headers. `function` is then the action. */
   readonly parameters?: string;
   /** Absolute path of a file with the list of arguments, in the external term format. */
   readonly argumentsFile: string;
-  /** Absolute path of a file with what its mocks answered. It exists only if any did. */
+  /** Absolute path of a file with the recorded mock responses. The file exists only if the call used a mock. */
   readonly answersFile?: string;
-  /** The call as Elixir source, where its arguments can be written down. A saved race file needs it. */
+  /** The call as Elixir source, which a saved race file needs. Absent if the arguments have no source form. */
   readonly text?: string;
   /** Where the function is defined. */
   readonly place?: Place;
@@ -47,20 +47,23 @@ export interface RecordedState {
   readonly environmentFile?: string;
   /** Absolute path of a directory with the .beam files of test modules, which closures and stubs among the arguments need. */
   readonly codeDirectory?: string;
-  /** Elixir source that creates the same state. A saved race file needs it. `effects` are the tables of those that the failure had. */
+  /**
+   * Returns Elixir source that recreates this state, for a saved race file. `effects` includes the pseudo-tables of the failing run's
+   * external effects.
+   */
   source?(effects?: readonly string[]): string | undefined;
-  /** The same state with other rows. */
+  /** Returns a copy of this state with another database snapshot. */
   withRows?(snapshot: Snapshot): RecordedState;
 }
 
 export type { FailureKind };
 
 export interface Limits {
-  /** Steps of one schedule. */
+  /** The maximum number of steps in one schedule. */
   readonly steps: number;
-  /** Schedules of one scenario. */
+  /** The maximum number of schedules for one scenario. */
   readonly schedules: number;
-  /** Rows in the database after a schedule. */
+  /** The maximum number of rows in the database. */
   readonly rows: number;
   /** How long one call may go without a step. */
   readonly callMs: number;
@@ -69,15 +72,16 @@ export interface Limits {
 }
 
 /**
+ * How a pair that no test makes was derived:
  * - `sibling`: a call, and the same call on a similar row.
- * - `copy`: a call, and the same call on a copy of a row that it names.
- * - `rival`: two requests of different tests, on one row.
+ * - `copy`: a call, and the same call on a copy of a row that its arguments refer to.
+ * - `rival`: two competing operations from different tests, on one row.
  * - `limit`: two calls that start one row or one call below a limit.
  */
 export type Derivation = 'sibling' | 'copy' | 'rival' | 'limit';
 
 export interface Scenario {
-  /** Unique in a run and the same in every run: `--shard` divides by it. */
+  /** Unique within a run and stable across runs, because `--shard` partitions by it. */
   readonly id: string;
   readonly name: string;
   /** The `race` in a race file, or the test that made the calls. */
@@ -94,36 +98,39 @@ export interface Scenario {
   readonly ignore?: readonly string[];
   /** Kinds of failure that are counted but not reported. `accepted.ts` has the default. */
   readonly accept?: readonly FailureKind[];
-  /** Why a fix may refuse a call that used to succeed. */
+  /** The user's reason for allowing a fix to reject a call that used to succeed. */
   readonly acceptUnavailable?: string;
   /** The numbers of nodes to try; default: `[2, 1]`. */
   readonly nodes?: readonly (1 | 2)[];
-  /** Forced switches in one schedule; default: 1, and for a short written scenario also 2. */
+  /** The maximum number of forced context switches in one schedule. Defaults to 1, or 2 for a short user-written scenario. */
   readonly switches?: number;
   /** Whether the application restarts before each schedule; default: only if the calls write to state in memory. */
   readonly restart?: boolean;
-  /** Dependencies that get pauses too, by application name. Once loaded, they have them in all scenarios. */
+  /** The application names of dependencies to instrument with pause points too. Once loaded, the pauses apply to all scenarios. */
   readonly pauseIn?: readonly string[];
   /** Whether each call is also, or only, killed after each durable step and run again. Absent: the calls are only interleaved. */
   readonly crashes?: 'also' | 'only';
   /** Whether mail, calls of mocks and inline jobs are steps and are compared. A race file of version 1 has it off. */
   readonly hasEffects?: boolean;
   readonly limits?: Partial<Limits>;
-  /** Nobody wrote this pair down: if it cannot run, shares no state or exceeds a limit, it is skipped and counted. */
+  /**
+   * True for a generated pair rather than a user-written one. It is skipped and counted if it cannot run, shares no state or exceeds a
+   * limit.
+   */
   readonly optional?: boolean;
-  /** No test makes this pair. It is dropped without a result, unless its answers depend on the serial order. */
+  /** Set if no test makes this pair. It is dropped without a result unless screening shows that one call affects the other. */
   readonly derived?: Derivation;
-  /** Of a `limit` that is still to be found: how often `a` may be repeated to reach it. */
+  /** For a `limit` scenario whose limit is not yet known: the maximum number of times to repeat `a` to find it. */
   readonly repeats?: number;
-  /** Why production does not make these calls, as a sentence. Its failures are information. */
+  /** A sentence on why production is unlikely to make these calls. If set, failures are downgraded to `info`. */
   readonly unlikely?: string;
-  /** One of all pairs of a list of calls: it is skipped if its two calls share no state. */
+  /** Whether the scenario comes from pairing up a list of calls. If so, it is skipped when its two calls share no state. */
   readonly isOfList?: boolean;
   /** Skip the scenario if `b`, run alone, changes no row. */
   readonly requiresWrite?: boolean;
   /** Whether reports may carry a race file that holds secrets. */
   readonly revealsRaceFile?: boolean;
-  /** Of recorded calls: the public functions that were running when a row changed. */
+  /** For recorded calls: the public functions that were running when a row changed. */
   readonly functions?: readonly string[];
 }
 
@@ -143,7 +150,7 @@ export type SkipReason =
   | 'unreadable-state'
   | 'live-event';
 
-/** Why a write is in no raced call. docs/race-reference.md explains each. */
+/** Why a write was not raced. docs/race-reference.md explains each reason. */
 export type LeftOutReason =
   | ('fixture' | 'library' | 'web' | 'process' | 'startup' | 'unrecorded' | 'raised' | 'refused')
   | SkipReason
@@ -152,7 +159,7 @@ export type LeftOutReason =
 /** Statements that changed rows while the tests ran. Each such statement is in one group. */
 export interface WriteGroup {
   readonly statements: number;
-  /** The scenarios that race these calls. Until one of them is judged, the writes are left out. */
+  /** The ids of the scenarios that race these writes. The writes count as raced only once one of those has a verdict. */
   readonly scenarios?: readonly string[];
   readonly reason: LeftOutReason;
   /** The dependency that writes for the user's code: `Ash`. */
@@ -169,7 +176,7 @@ export interface WriteGroup {
   readonly tables: readonly string[];
 }
 
-/** What `--changed-since` selected, and what it left out. Paths are relative to the project's root. */
+/** The tests and scenarios that `--changed-since` selected or left out. Paths are relative to the project root. */
 export interface Change {
   readonly since: string;
   /** The merge base. */
@@ -179,16 +186,16 @@ export interface Change {
   readonly code: readonly string[];
   /** The file or the function whose change can affect any call. */
   readonly selectsAll?: string;
-  /** Test files. Absent if no file changed that code can notice. */
+  /** The test files that were and were not recorded. Absent if no changed file can affect code. */
   readonly tests?: { readonly recorded: readonly string[]; readonly leftOut: readonly string[] };
-  /** Of the recorded tests. */
+  /** The scenarios from the recorded tests that cannot reach the change. */
   readonly scenariosLeftOut: readonly Pick<Scenario, 'id' | 'name'>[];
 }
 
-/** Where `netsplit race` gets its scenarios: the command line, race files or a recording of the tests. */
+/** The scenarios for `netsplit race`, from the command line, race files or a recording of the tests. */
 export interface Plan {
   readonly scenarios: readonly Scenario[];
-  /** Both from a recording. */
+  /** `code` and `writes` are set only for a plan from recorded tests. */
   readonly code?: Code;
   readonly writes?: readonly WriteGroup[];
   /** Functions that can write but changed no row in the tests, for the summary. */

@@ -19,9 +19,9 @@ export interface Screened {
   readonly notes: readonly string[];
 }
 
-/** Of a time budget. It does not count against it, as the recording does not. */
+/** Screening may take this fraction of the time budget. Like recording, it is not deducted from the budget. */
 const shareOfBudget = 0.25;
-/** A call may be slow without many statements, as when it hashes a password. */
+/** The time limit for repeating one call. A call can be slow with few statements, as when it hashes a password. */
 const repeatMs = 3000;
 
 export async function screen(
@@ -42,7 +42,7 @@ export async function screen(
       throw error;
     }
   });
-  // One way to a function's limit is enough.
+  // Drop a limit found by repetition if another scenario already reaches that function's limit.
   const isAnotherWay = ({ repeats, name }: Scenario, index: number) =>
     repeats !== undefined &&
     verdicts.some((other, at) => other && other.name === name && at !== index && (at < index || !derived[at]?.repeats));
@@ -51,7 +51,7 @@ export async function screen(
   );
   const scenarios = all.flatMap((scenario) => (scenario.derived ? (contested.get(scenario) ?? []) : scenario));
   if (signal?.aborted) {
-    // The report of an interrupted run lists the scenarios that it did not reach.
+    // After an interrupt, still return the scenarios, so that the report lists them as not run.
     if (scenarios.length === 0) signal.throwIfAborted();
     return { scenarios, notes: [] };
   }
@@ -71,7 +71,7 @@ async function isContested(scenario: Scenario, runner: Runner): Promise<boolean>
   const trials = new Trials(scenario, await runner.stage(scenario, limits), limits, () => {});
   [trials.localPauses, trials.keepsMemory] = [false, true];
   if (scenario.derived === 'copy') {
-    // The two calls are alike, so one order stands for both.
+    // The two calls are symmetric, so one serial order is enough.
     for (const order of ['b', 'ab'] as const) {
       const run = await trials.run({ nodes: nodesOf(scenario), order });
       trials.add([run]);
@@ -79,7 +79,7 @@ async function isContested(scenario: Scenario, runner: Runner): Promise<boolean>
     }
     return dependsOnFirst(trials.history);
   }
-  // Call b is the one that has not run on these rows.
+  // Start with `b`, which has never run on these rows and so is more likely to fail.
   for (const order of ['ba', 'ab'] as const) {
     const run = await trials.run({ nodes: nodesOf(scenario), order });
     trials.add([run]);
@@ -94,11 +94,12 @@ async function belowLimit({ repeats: _, ...scenario }: Scenario, most: number, r
   const { repeat } = await runner.stage(scenario, { ...defaultLimits, ...scenario.limits });
   if (!repeat || setup?.kind !== 'recorded' || !setup.withRows) return false;
   const { successes, ending } = await repeat(nodesOf(scenario), most, repeatMs);
-  // After one success, the call's race with itself is at the limit already.
+  // If only one call succeeds, the ordinary race of the call with itself already tests the limit.
   if (ending !== 'refused' || successes < 2) return false;
   const again = await repeat(nodesOf(scenario), successes - 1);
   const rows = again.ending === 'bound' && (await runner.lab.database?.snapshot());
-  // The limit is in memory, as a rate limiter's is, and would refuse the calls of other scenarios.
+  // An earlier rejection on the second pass means that the limit is in memory, like a rate limiter. Restart, or it would reject other
+  // scenarios' calls.
   if (!rows) await runner.stop();
   return rows ? { ...scenario, setup: setup.withRows(rows) } : false;
 }
@@ -112,7 +113,7 @@ export function firstSucceeds(history: History, run: Run): boolean {
   );
 }
 
-/** `history` has both serial orders. */
+/** Whether the kind of result that a call returns depends on the order. `history` must contain both serial orders. */
 export function dependsOnOrder(history: History): boolean {
   const outcomes = outcomesOf(history);
   const [ab, ba] = ['ab', 'ba'].map((order) => history.runs.find((run) => run.order === order));
@@ -121,13 +122,13 @@ export function dependsOnOrder(history: History): boolean {
   const losers = sides.filter((side) => outcomes.of(ab).kinds[side] !== outcomes.of(ba).kinds[side]);
   const [loser] = losers;
   if (loser === undefined || losers.length === 2) return loser !== undefined;
-  // An edit and a delete of one row have no rule between them: the edit only finds nothing.
+  // An update that merely finds its row deleted does not count: no business rule links the two calls.
   const run = asSecond[loser];
   const deletes = writtenIn(run, history).some((change) => !isValueChange(change) && change.got < change.wanted);
   return !(deletes && /^(?:nil$|\{:error, :not_found\}|\*\* \([\w.]*(?:NoResults|NotFound|Stale))/.test(outcomes.of(run).answers[loser]));
 }
 
-/** Whether call `b` answers or writes otherwise after `a` than alone. `history` has those two runs. */
+/** Whether call `b` returns or writes something different after `a` than alone. `history` must contain both runs. */
 export function dependsOnFirst(history: History): boolean {
   const [alone, second] = ['b', 'ab'].map((order) => history.runs.find((run) => run.order === order));
   if (!alone || !second) return false;
@@ -135,7 +136,7 @@ export function dependsOnFirst(history: History): boolean {
   const writesOf = ({ steps }: Run) =>
     steps.flatMap(({ side, effect, label, changed }) => (side === 'b' && effect === 'write' ? `${label} ${changed}` : [])).join();
   if (of(alone).kinds.b !== of(second).kinds.b || writesOf(alone) !== writesOf(second)) return true;
-  // A value that `b` stores by itself and that is missing after both calls was computed from what `a` changes, such as a total.
+  // If `b` stores a value when alone but not after `a`, it computed that value, such as a total, from data that `a` changes.
   const { tables, before } = of(alone);
   return changesOf(tables, before, history.keys)
     .filter(isValueChange)

@@ -2,7 +2,7 @@
 import type { Run, Step } from '../history/race';
 
 export interface Schedule {
-  /** The processes to release, in order. After these the agent lets the same process go on. */
+  /** The processes to resume, one per step. After the prefix, the agent keeps running the current process. */
   readonly prefix: readonly string[];
   readonly switches: number;
 }
@@ -40,7 +40,7 @@ export function sharesState(runs: readonly Run[]): boolean {
   const mayMeet = (x: Step, y: Step) =>
     [x.store, y.store].some((store) => store === 'remote' || store === 'pubsub') ||
     (x.store === y.store && (x.target === null || y.target === null || x.target === y.target));
-  // One call can also race with the processes that it sets to work.
+  // One call can also race with other processes that work on its behalf.
   const hasHelpers = [a, b].some((own, index) => own.some(({ process }) => process !== null) && [b, a][index]?.length === 0);
   return hasHelpers || a.some((x) => b.some((y) => mayMeet(x, y)));
 }

@@ -1,25 +1,25 @@
-/** Reads the tables around the calls of each run of one scenario. They include those that the setup or the calls create. */
+/** Reads the tables before and after the calls in each run of a scenario, including tables that the setup or the calls create. */
 import type { Created, Database, Uncompared } from '../database/database';
 import { stableNames } from '../database/generated-names';
 import type { Rows, Run, Step } from '../history/race';
 
 export class Tables {
-  /** For `History.keys`. It grows as runs create tables. */
+  /** Each table's primary key column, for `History.keys`. Grows as runs create tables. */
   readonly keys: Record<string, string> = {};
-  /** By name: what the calls wrote to, although it is neither compared nor restored. */
+  /** The relations that the calls wrote to but that the lab neither compares nor restores, by name. */
   readonly uncompared = new Map<string, Uncompared>();
   #first: readonly Created[] | undefined;
   #afterSetup: readonly Created[] = [];
   #before: Rows | undefined;
   #versions: readonly Uncompared[] = [];
 
-  /** `isSetupFixed`: it leaves the same rows in each run. */
+  /** `isSetupFixed` means that the setup leaves the same rows in every run, so they can be cached. */
   constructor(
     private readonly database: Database | undefined,
     private readonly isSetupFixed: boolean,
   ) {}
 
-  /** Returns the rows. */
+  /** Records the state before the calls, and returns its rows. */
   async afterSetup(): Promise<Rows> {
     const { database } = this;
     if (!database) return {};

@@ -1,4 +1,7 @@
-/** The runs of one scenario and their history. Runs are quick until a suspicion has to be confirmed, which takes careful ones. */
+/**
+ * Runs one scenario's schedules and keeps their history. A suspected failure is confirmed with slower `careful` runs, which may restart the
+ * application and wait for timers.
+ */
 import type { History, NodeCount, Run } from '../history/race';
 import { type LockLeak, lockLeakOf } from '../oracles/race/left-lock';
 import { nodesAgree } from '../oracles/race/nodes-agree';
@@ -11,10 +14,10 @@ import type { Limits, Scenario } from './scenario';
 export const orders = ['ab', 'ba'] as const;
 
 const replays = 3;
-/** A replay waits this long for timers, so that state which converges by itself is no failure. */
+/** How long a replay waits for timers, so that eventually consistent state is not reported as a failure. */
 const lingerMs = 200;
 
-/** The run cannot be compared with others, but is a failure by itself. */
+/** Thrown when a run leaks a session lock. Such a run cannot be compared with others, but is a failure in itself. */
 export class LockLeft extends ScenarioError {
   constructor(
     name: string,
@@ -67,7 +70,7 @@ export class Trials {
   async run(request: Omit<RunRequest, 'restart' | 'keepsMemory' | 'localPauses' | 'lingerMs'>, careful = false): Promise<Run> {
     this.beforeRun();
     const { optional, observe } = this.scenario;
-    // The state of a dependency is out of sight, so a written scenario is replayed after a restart.
+    // Writes to a dependency's memory are not detected, so restart before each careful run of a user-written scenario.
     const restart = this.#restarts || (careful && !optional);
     const lingers = this.#lingers || (careful && (this.touchesMemory || observe !== undefined));
     const memory = { keepsMemory: this.keepsMemory, localPauses: this.localPauses };
@@ -96,8 +99,8 @@ export class Trials {
   }
 
   /**
-   * Replays a schedule between two more runs of the serial orders. Those show which values differ anyway, also if a clock has passed some boundary
-   * in the meantime. A suspect that does no more harm than `knownHarm` is not replayed.
+   * Confirms a suspected failure by replaying its schedule. Serial runs before and after the replays reveal nondeterministic values, even
+   * if the clock crosses a boundary in between. Skips a suspect that is no worse than `knownHarm`.
    */
   async confirm(suspect: Run, knownHarm: number): Promise<Failed | undefined> {
     const { nodes } = suspect;
@@ -114,7 +117,7 @@ export class Trials {
     const later = await this.inOrders(nodes, orders, true);
     this.forget();
     this.add([...kept, ...earlier, ...later]);
-    // What each call does alone shows whether an update is lost.
+    // Run each call alone too, which shows whether an update was lost.
     if (suspicion.status === 'fail' && suspicion.kind === 'state') this.add(await this.inOrders(nodes, ['', 'a', 'b'], true));
     const verdicts: Verdict[] = [];
     for (const run of again) verdicts.push(await this.judge(run, true));
@@ -131,7 +134,7 @@ export class Trials {
     return undefined;
   }
 
-  /** Repeats the serial orders with care, on one node and on two, and compares those. */
+  /** Repeats the serial orders as `careful` runs on one node and on two, and compares the results. */
   async confirmNodes(): Promise<Verdict> {
     const keptMemory = this.keepsMemory;
     this.keepsMemory = false;
@@ -150,7 +153,10 @@ export class Trials {
     return verdict;
   }
 
-  /** The careful runs passed where a quick one did not: state outlived a run, or converges by a timer. */
+  /**
+   * Makes later runs restart or wait for timers. Called when careful runs pass but a quick one failed: state leaked between runs, or
+   * converges on a timer.
+   */
   #beCareful(): void {
     this.#restarts ||= !this.scenario.optional;
     this.#lingers = this.touchesMemory || this.scenario.observe !== undefined;

@@ -1,4 +1,4 @@
-/** Whether it matters that two recorded calls both succeed, where the rows are sound and any serial order refuses one. */
+/** Judges the harm when two recorded calls both succeed and leave valid rows, although every serial order rejects one. */
 import type { Touched } from '../oracles/race/changes';
 import { isId } from '../oracles/race/outcome';
 import { enumeration, type Successes } from '../oracles/race/successes';
@@ -6,9 +6,11 @@ import { holdsAmount } from '../oracles/race/weigh';
 import type { RecordedCall, Scenario } from './scenario';
 
 /**
- * It is harmful if the calls are different requests, or if each gets what only one may have. It is harmless if one request sets a status or deletes
- * a row twice. A prize that is collected twice looks like that, so with an amount in the row it is unclear. `hasHistory`: each call has left a row that
- * records its step.
+ * Classifies a double success:
+ * - `harmful`: the calls are different operations, or both get something that only one may have.
+ * - `harmless`: the same operation sets a status or deletes a row twice.
+ * - `unclear`: for example, it looks harmless but the row holds an amount, like a prize collected twice.
+ * `hasHistory` means that each call inserted an audit row.
  */
 export function judgeSuccesses(a: RecordedCall, b: RecordedCall, derived: Scenario['derived'], successes: Successes, hasHistory: boolean) {
   const { touched, winner, takesAmount, given } = successes;
@@ -16,9 +18,10 @@ export function judgeSuccesses(a: RecordedCall, b: RecordedCall, derived: Scenar
   if ((winner === 'unseen' || winner === 'credit') && isLink(touched)) return 'unclear';
   if (touched.some((row) => [a, b].every((call) => isCode(row, call) || isPicked(row, call, given.all)))) return 'harmful';
   if (isNamedForSpending([a, b], successes)) return 'harmful';
-  // The later delete of a serial order only finds nothing.
+  // A double delete is harmless: in a serial order the second one merely finds nothing.
   if (touched.length > 0 && touched.every(({ after }) => !after)) return 'harmless';
-  // Two admins who approve one order differ only in who is noted for it, and a history keeps the remarks of both.
+  // Treat the calls as one operation if they differ only in who is credited, as when two admins approve an order, or in remarks that audit
+  // rows preserve.
   const isOneStep = winner === 'credit' ? derived || hasHistory : winner === 'remarks' && hasHistory && a.function === b.function;
   if (winner !== 'unseen') return isOneStep && touched.some(setsStatus) ? 'unclear' : 'harmful';
   // Derived calls that leave the same rows in either order are one request, such as `cancel(order)` and `move(order, :cancelled)`.
@@ -28,21 +31,27 @@ export function judgeSuccesses(a: RecordedCall, b: RecordedCall, derived: Scenar
 
 const withoutIds = (row: Touched['before']) => Object.fromEntries(Object.entries(row).filter(([, value]) => !isId(value)));
 
-/** An answer is something that the row held, such as a code or an amount. 0 and 1 are counts of rows, and an answer with the key is the row itself. */
+/**
+ * Whether a call returns a value stored in the row, such as a code or an amount. Ignores 0 and 1 (row counts), and results that contain the
+ * key (the row itself).
+ */
 function handsOut({ key, before, after = before, columns }: Touched, given: readonly string[]): boolean {
   const isHeld = ([column, value]: readonly [string, string]) =>
     !columns.includes(column) && given.includes(value) && !/^[01]$/.test(value) && !enumeration.test(column);
   return !given.includes(key ?? '') && Object.entries(after).some(isHeld);
 }
 
-/** A token is deleted and its owner is changed. What it granted is in the rows then, and there once. */
+/**
+ * Whether the calls delete a token and update its owner, as a confirmation link does. The effect is then in the rows, and happened only
+ * once.
+ */
 function isLink(touched: readonly Touched[]): boolean {
   const isOwned = ({ before }: Touched) => touched.some(({ after, key = '' }) => after && Object.values(before).includes(key));
   const deleted = touched.filter(({ after }) => !after);
   return deleted.length > 0 && deleted.every((row) => isOwned(row) && !spendable.test(row.table));
 }
 
-/** A flag, a time or an emptied column works one way, where a status is one of several. */
+/** Whether a value is a one-way marker (a boolean, a time or NULL) rather than one of several statuses. */
 const isMark = (value: string | undefined): boolean => /^(?:NULL|true|false|\d{4}-\d\d-\d\d.*)$/.test(value ?? '');
 const setsStatus = ({ before, after, columns }: Touched): boolean =>
   columns.some((name) => before[name] !== 'NULL' && !isMark(after?.[name]));
@@ -50,10 +59,13 @@ const setsStatus = ({ before, after, columns }: Touched): boolean =>
 const literalsOf = ({ text = '', parameters = text }: RecordedCall): readonly string[] =>
   parameters.match(/"(?:[^"\\]|\\.)*"|<<[\d, ]+>>|\b\d+\b/g) ?? [];
 const hasLiteral = (call: RecordedCall, value: string): boolean => literalsOf(call).some((text) => text === value || text === `"${value}"`);
-/** A longer text is generated for a link, which only its holder can open twice. */
+/** A longer string is assumed to be a generated link token, which only its recipient can use twice. */
 const longestCode = 20;
 
-/** The caller shows a text in place of the row's id, and the row is then deleted or marked. The text may be stored as a hash. */
+/**
+ * Whether the call presents a code instead of the row's id, and the row is then deleted or marked as used. The code may be stored as a
+ * hash.
+ */
 function isCode(row: Touched, call: RecordedCall): boolean {
   const { key, after, columns } = row;
   if ((key !== undefined && /^\d+$|^[\da-f-]{36}$/.test(key) && hasLiteral(call, key)) || setsStatus(row)) return false;
@@ -63,7 +75,7 @@ function isCode(row: Touched, call: RecordedCall): boolean {
   return texts.some((text) => !isId(text) && !isStored(text) && (isGone || text.length <= longestCode));
 }
 
-/** The call is told nothing of the row, and returns it: two workers get one job. */
+/** Whether the call returns a row that its arguments do not identify, as when two workers claim the same job. */
 function isPicked({ key, before }: Touched, call: RecordedCall, given: readonly string[]): boolean {
   const isTold =
     literalsOf(call).some((text) => text.length > longestCode) || Object.values(before).some((value) => hasLiteral(call, value));
@@ -74,7 +86,10 @@ const words = (alternatives: string): RegExp => new RegExp(`(?<![a-z])(?:${alter
 const spending = words('(?<!last_)used|redeem(?:ed)?|consumed?|claim(?:ed)?|spen[dt]|reserved?|locked');
 const spendable = words('vouchers?|coupons?|codes?|otps?');
 
-/** By its id, a voucher that is marked as used has the rows of a post that is marked as published. Names decide that alone, and only upwards. */
+/**
+ * Whether function, error, column or table names suggest spending something. Only names distinguish redeeming a voucher by id from
+ * publishing a post, and they can only raise the harm.
+ */
 function isNamedForSpending(calls: readonly RecordedCall[], { touched, refusals }: Successes): boolean {
   const reasons = refusals.flatMap(
     (answer) => /^(?:\{:ok, )?(?:\{:error, )?(?:%Ash[\w.]+\{errors: \[)?(:\w+|"[^"]*")/.exec(answer)?.[1] ?? [],
@@ -90,8 +105,8 @@ function isNamedForSpending(calls: readonly RecordedCall[], { touched, refusals 
 }
 
 /**
- * Options that leave no trace in the rows, such as a request id, make no other request. Nor does `%{row | field: …}`: it is a preload or a virtual
- * field, in which two structs of one row may differ.
+ * Whether the calls' arguments differ. Ignores trailing options such as a request id, which leave no trace in the rows. Returns false for
+ * `%{row | field: …}`: two structs of one row may differ in a preload or a virtual field.
  */
 function differInArguments(a: RecordedCall, b: RecordedCall): boolean {
   const [x, y] = [a, b]

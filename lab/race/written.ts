@@ -31,7 +31,7 @@ const parse = request<{ text: string; limits: typeof limits }, Parsed<Race>>('Ne
 
 const oneLine = ({ text }: Source): string => maskSource(text.trim().replace(/\s+/g, ' '));
 
-/** Calls that differ only in a secret have one name. */
+/** Numbers duplicate ids. Secrets are masked in names, so calls that differ only in a secret would share an id. */
 function withDistinctIds(scenarios: readonly Scenario[]): readonly Scenario[] {
   return scenarios.map((scenario, index) =>
     scenarios.findIndex(({ id }) => id === scenario.id) === index ? scenario : { ...scenario, id: `${scenario.id} (${index + 1})` },
@@ -44,7 +44,7 @@ function allPairs(calls: readonly Source[]): readonly (readonly [Source, Source]
   return distinct.flatMap((a, index) => distinct.slice(index).map((b) => [a, b] as const));
 }
 
-/** Each call of a list is in a pair with itself, and is crashed only there. */
+/** In a list of calls, crash each call only in its pair with itself, so that it is checked once. */
 const crashing = (a: Source, b: Source, isOfList: boolean): Pick<Scenario, 'crashes'> =>
   isOfList && a.text !== b.text ? {} : { crashes: 'also' };
 

@@ -1,21 +1,22 @@
 /**
- * What was created in a scratch database after its migrations, such as a tenant's schema: by the application's start, a setup, a call or a test.
- * OIDs grow, so these are the objects above a mark. A snapshot holds the statements that create them, because a test's are rolled back.
+ * SQL for additions: objects, such as a tenant's schema, that application startup, a setup, a call or a test creates after the migrations.
+ * OIDs increase, so additions are the objects whose OID is above `mark`. A snapshot stores their CREATE statements, because a test's
+ * additions are rolled back.
  */
 import { block, literal } from './quote';
 
 export interface Addition {
-  /** As PostgreSQL calls it: `table`, `table constraint`, `type`. */
+  /** PostgreSQL's name for the object type, such as `table`, `table constraint` or `type`. */
   readonly kind: string;
   readonly drop: string;
-  /** `null` for what cannot be created again, such as an aggregate. */
+  /** The statements that recreate the object. Is or contains `null` if the object cannot be recreated, such as an aggregate. */
   readonly create: readonly (string | null)[] | null;
 }
 
 export interface Additions {
-  /** In an order in which they can be created. */
+  /** The added objects, in dependency order. */
   readonly additions?: readonly Addition[] | null;
-  /** Their statements leave out the schemas that are on it. */
+  /** The `search_path` that the statements need: they leave names in these schemas unqualified. */
   readonly searchPath?: string;
 }
 
@@ -67,7 +68,7 @@ const createPolicy = `ARRAY[concat_ws(' ', 'CREATE POLICY', identity, CASE WHEN 
 interface Source {
   readonly catalog: string;
   readonly where?: string;
-  /** An array of statements, from the catalog's row `o` and the object's `type` and `identity`. */
+  /** An SQL expression for the array of CREATE statements. May use the catalog row `o` and the object's `type` and `identity`. */
   readonly create: string;
   readonly drop?: string;
 }
@@ -78,9 +79,12 @@ const constraint = {
   drop: `format('ALTER TABLE IF EXISTS %s DROP CONSTRAINT IF EXISTS %I CASCADE', ${qualified('conrelid')}, conname)`,
 };
 
-/** An object depends only on those of earlier sources, or on older ones of its own. The lab's own triggers and functions stay. */
+/**
+ * Lists the system catalogs to search, in dependency order: an object depends only on those of earlier entries, or on older ones of the
+ * same entry. Excludes the lab's own triggers and functions.
+ */
 function sourcesOf(mark: string): readonly Source[] {
-  // Each restore drops a NOT VALID constraint and adds it again, with a new OID.
+  // Skip NOT VALID constraints on migrated tables: each restore drops and re-adds them, which gives them a new OID.
   const own = `conrelid <> 0 AND conislocal AND conparentid = 0 AND (convalidated OR conrelid > ${mark})`;
   return [
     { catalog: 'pg_namespace', where: `nspname !~ '^pg_'`, create: `ARRAY['CREATE SCHEMA ' || identity]` },
@@ -108,7 +112,10 @@ function sourcesOf(mark: string): readonly Source[] {
   ];
 }
 
-/** A part of another object, such as the index of a constraint or a function of an extension, comes and goes with it. */
+/**
+ * The FROM and WHERE clauses that select a catalog's additions. Skips objects that are created and dropped with their owner, such as a
+ * constraint's index or an extension's function.
+ */
 const from = ({ catalog, where = 'true' }: Source, mark: string) => `
   FROM ${catalog} o, pg_identify_object('${catalog}'::regclass, o.oid, 0)
   WHERE o.oid > ${mark} AND ${where} AND identity !~ '(^| on )pg_(temp|toast)' AND NOT EXISTS (
@@ -134,7 +141,7 @@ export function mayHaveAdditionsSql(mark: string): string {
   return `EXISTS (${selects.join(' UNION ALL ')})`;
 }
 
-/** An expression for a text that changes whenever the additions do. It is empty if there are none. */
+/** An SQL expression for a hash that changes whenever the additions do, or an empty string if there are none. */
 export function fingerprintSql(mark: string): string {
   const selects = sourcesOf(mark).map((source) => `SELECT o.oid || ':' || o.xmin ${from(source, mark)}`);
   const columns = `SELECT attrelid || ':' || a.xmin FROM pg_attribute a JOIN pg_class r ON r.oid = attrelid
@@ -142,7 +149,7 @@ export function fingerprintSql(mark: string): string {
   return `(SELECT coalesce(md5(string_agg(item, ',' ORDER BY item)), '') FROM (${[...selects, columns].join(' UNION ALL ')}) items (item))`;
 }
 
-/** Those of `some` that `others` lacks, or defines differently. */
+/** Returns the additions in `some` that `others` lacks or defines differently. */
 export function without(some: Additions, others: Additions): readonly Addition[] {
   const present = new Set(others.additions?.map((addition) => JSON.stringify(addition)));
   return (some.additions ?? []).filter((addition) => !present.has(JSON.stringify(addition)));
@@ -156,7 +163,7 @@ export function dropStatement(additions: readonly Addition[]): string {
   ]);
 }
 
-/** Creates those of the additions that do not exist. `quote` writes a string literal. */
+/** Returns a statement that creates the additions, skipping any that exist. `quote` formats a string literal. */
 export function createStatement({ additions, searchPath = 'public' }: Additions, quote: (text: string) => string = literal): string {
   const statements = (additions ?? []).flatMap(({ create }) => create ?? []).filter((statement) => statement !== null);
   let tag = '$create$';

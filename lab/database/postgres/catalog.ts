@@ -1,17 +1,17 @@
-/** What a scratch database has: its tables and sequences, and what stands in the way of restoring them. */
+/** Catalog queries for a scratch database: its tables, its sequences and the objects that would interfere with a restore. */
 import { idRange } from '../../history/ids';
 import { literal } from './quote';
 
 export interface CatalogTable {
-  /** Quoted and qualified. */
+  /** The quoted, schema-qualified name. */
   readonly sql: string;
-  /** For people. A partition has the name of its root. */
+  /** The display name. A partition has the name of its root table. */
   readonly name: string;
-  /** Quoted, without the generated ones. */
+  /** The quoted column names, except generated columns. */
   readonly columns: readonly string[] | null;
   readonly primaryKey: readonly string[] | null;
   readonly foreignKeys: readonly { readonly columns: readonly string[]; readonly table: string }[] | null;
-  /** The columns without a length limit, or with one above 672 characters of four bytes. */
+  /** The columns that may overflow a B-tree entry: those with no length limit, or a limit above 672 four-byte characters. */
   readonly unbounded: readonly string[] | null;
   /** The sequence of a primary key that is one serial or identity column. */
   readonly serial: string | null;
@@ -23,17 +23,22 @@ export interface CatalogTable {
 
 export interface Catalog {
   readonly tables: readonly CatalogTable[];
-  /** `isId`: it belongs to a column and can count through `idRange`. The oldest come first. */
+  /** `isId` means that the sequence belongs to a column and can cover all of `idRange`. Added sequences come last, oldest first. */
   readonly sequences: readonly { readonly sql: string; readonly isId: boolean }[];
-  /** The tables of migration versions that the migrations left, quoted and qualified. */
+  /** The quoted, qualified names of the tables of migration versions that exist after the migrations. */
   readonly versions: readonly string[];
-  /** What can be written but is not compared. `changes` is a query whose result differs after a write; a foreign table has none. */
+  /**
+   * Writable relations that the lab does not compare. `changes` is a query whose result changes after a write, or `null` for a foreign or
+   * unreadable table.
+   */
   readonly uncompared: readonly { readonly name: string; readonly kind: string; readonly changes: string | null }[];
   /** The names of the schemas and tables that were created after the migrations, oldest first. */
   readonly created: readonly { readonly schema: string; readonly table: string | null }[];
-  /** Triggers, rules, missing privileges and NOT VALID constraints: the statements that lift each during a restore, and bring it back. */
+  /**
+   * Statements to run before (`off`) and after (`on`) a restore, to get past triggers, rules, missing privileges and NOT VALID constraints.
+   */
   readonly obstacles: readonly { readonly off: string; readonly on: string }[];
-  /** Statements without which the lab can never read or delete some rows. */
+  /** Statements that permanently adjust privileges and publications so that the lab can read and delete all rows. */
   readonly repairs: readonly string[];
 }
 
@@ -73,7 +78,10 @@ const tables = `
       FROM pg_constraint WHERE conrelid = c.oid AND contype = 'f'))
   FROM relations c WHERE role = 'table' ORDER BY sql`;
 
-/** A number that is padded or checked may not have nine digits. So the sequence must feed its own column, as it is, and nothing else. */
+/**
+ * Whether a sequence only supplies its own column, unformatted. A number that is padded or range-checked might not allow the lab's
+ * nine-digit ids.
+ */
 const feedsOnlyItsColumn = `EXISTS (
   SELECT FROM pg_depend JOIN pg_attribute ON attrelid = refobjid AND attnum = refobjsubid
   WHERE ${owned} AND objid = c.oid AND atttypid IN ('int4'::regtype, 'int8'::regtype)
@@ -110,7 +118,10 @@ const unvalidated = `
   FROM pg_constraint, LATERAL (SELECT CASE conrelid WHEN 0 THEN 'DOMAIN ' || contypid::regtype ELSE 'TABLE ' || conrelid::regclass END) t (target)
   WHERE NOT convalidated AND conislocal AND conparentid = 0`;
 
-/** Oban adds a check as NOT VALID. To drop and add it in each restore would discard the plans of all statements on its table. */
+/**
+ * Validates the check constraint that Oban adds as NOT VALID. Otherwise each restore would drop and re-add it, discarding all cached plans
+ * for the table.
+ */
 export const validateStatement = `DO $$ DECLARE command text; BEGIN
   FOR command IN SELECT format('ALTER %s VALIDATE CONSTRAINT %I', target, conname) ${unvalidated}
     AND contype = 'c' AND conrelid IN (SELECT oid FROM pg_class WHERE relname = 'oban_jobs') LOOP
@@ -139,7 +150,10 @@ const obstacles = `
     'on', format('ALTER %s ADD CONSTRAINT %I %s', target, conname, pg_get_constraintdef(oid)))
   ${unvalidated}`;
 
-/** A publication of deletes refuses them in a table whose replica identity is missing, or lacks a column that the publication needs. */
+/**
+ * Grants missing privileges, and stops publishing deletes where that makes DELETE fail: on a table whose replica identity is missing or
+ * lacks a column that the publication needs.
+ */
 const repairs = `
   SELECT to_json(format('GRANT %s ON %s TO %s', privilege, sql, relowner::regrole))
   FROM relations c, unnest(CASE role WHEN 'table' THEN ARRAY['SELECT'] WHEN 'sequence' THEN ARRAY['SELECT', 'UPDATE'] END) privilege
@@ -153,7 +167,7 @@ const repairs = `
       WHERE t.pubname = p.pubname AND relreplident <> 'f' AND NOT EXISTS (SELECT FROM pg_index WHERE indrelid = c.oid AND indimmediate
         AND CASE relreplident WHEN 'd' THEN indisprimary WHEN 'i' THEN indisreplident END)))`;
 
-/** Returns a `Catalog` as JSON. `mark` separates what the migrations created from the additions. */
+/** Builds a query that returns a `Catalog` as JSON. Objects with an OID above `mark` were added after the migrations. */
 export function catalogQuery(versionsTables: readonly string[], mark: string): string {
   const versions = `SELECT sql FROM relations WHERE role = 'table of migration versions' ORDER BY sql`;
   const lists = { tables, sequences: sequences(mark), versions, uncompared, created: created(mark), obstacles, repairs };

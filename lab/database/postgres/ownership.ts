@@ -30,7 +30,10 @@ export const abandonedQuery = `
   WHERE datname LIKE 'netsplit%' AND pg_has_role(datdba, 'USAGE') AND split_part(datname, '_', 2) NOT IN (
     SELECT lpad(to_hex(classid::bigint), 7, '0') || lpad(to_hex(objid::bigint), 8, '0') FROM pg_locks WHERE locktype = 'advisory')`;
 
-/** To be tried in turn: some versions do not let an ordinary user force out an autovacuum worker. */
+/**
+ * Returns a forced and a plain DROP, to try in that order: some PostgreSQL versions do not let an ordinary user terminate an autovacuum
+ * worker.
+ */
 export function dropStatements(name: string): readonly [string, string] {
   if (!isScratchName(name)) throw new Error(`${name} is not a scratch database.`);
   return [`DROP DATABASE IF EXISTS ${name} WITH (FORCE)`, `DROP DATABASE IF EXISTS ${name}`];

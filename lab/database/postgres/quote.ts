@@ -1,4 +1,4 @@
-/** Keeps text text in SQL. */
+/** Helpers for quoting and escaping SQL. */
 import { randomBytes } from 'node:crypto';
 
 export const literal = (text: string) => `E'${text.replaceAll('\\', '\\\\').replaceAll("'", "''")}'`;
@@ -7,7 +7,7 @@ export const literal = (text: string) => `E'${text.replaceAll('\\', '\\\\').repl
 export const body = (statements: readonly string[]): string =>
   `#variable_conflict use_column\nDECLARE done int; BEGIN ${statements.map((sql) => `${sql};\n`).join('')} END`;
 
-/** One statement, and so one transaction. */
+/** Wraps the statements in a `DO` block, so that they run in one transaction. */
 export function block(statements: readonly string[]): string {
   const quote = `$q${randomBytes(8).toString('hex')}$`;
   return `DO ${quote} ${body(statements)} ${quote}`;

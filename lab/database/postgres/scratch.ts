@@ -1,4 +1,4 @@
-/** Reads and replaces what one scratch database holds. */
+/** Reads and restores the contents of one PostgreSQL scratch database. */
 import { LabError } from '../../error';
 import type { Part } from '../adapter';
 import type { Columns, Created, Row, Scratch, Table, Uncompared } from '../database';
@@ -21,13 +21,13 @@ import {
   versionsSql,
 } from './sql';
 
-/** Runs a statement and returns the first column of its rows. If it fails, `advice` stands before the server's message. */
+/** Runs a statement and returns the first column of its rows. On failure, `advice` is prepended to the server's message. */
 export type Query = (sql: string, advice?: string) => Promise<readonly string[]>;
 
 export interface Connected extends Omit<Scratch, 'snapshotQuery'> {
   readonly versionsTables: readonly string[];
   readonly query: Query;
-  /** On the server's maintenance database. */
+  /** Runs a statement on the server's maintenance database. */
   readonly queryServer: Query;
 }
 
@@ -41,10 +41,10 @@ const tableOf = ({ name, primaryKey, foreignKeys, unbounded }: CatalogTable): Ta
 });
 
 export class ScratchDatabase implements Part {
-  /** As of the last `rows`, `restore` or `moveIds`. */
+  /** Cached, and refreshed by `rows`, `snapshot`, `restore` and `moveIds`. */
   catalog: Catalog;
   readonly scratch: Scratch;
-  /** Of the additions that `catalog` has. */
+  /** The hash of the added objects at the time `catalog` was read. */
   #fingerprint = '';
   /** The fingerprint and the snapshot that the function `netsplit_restore` was made for. */
   #restores = '';
@@ -69,7 +69,7 @@ export class ScratchDatabase implements Part {
     const versions = { ...Object.fromEntries(catalog.versions.map((sql) => [sql, []])), ...JSON.parse(found) };
     const [schema] = await connected.query(`SELECT quote_ident(coalesce(current_schema(), 'public'))`);
     const signature = `${schema}.netsplit_additions()`;
-    // The user may have no rights in that schema.
+    // Fall back to inline SQL, because the user may lack the privilege to create a function in that schema.
     const additions = await connected.query(additionsFunction(signature, mark)).then(
       () => signature,
       () => additionsSql(mark),
@@ -112,7 +112,7 @@ export class ScratchDatabase implements Part {
     // A drop cascades, so more may be missing now.
     if (wanted.additions && surplus.length + missing.length > 0) await query(createStatement(wanted), advice);
     if (surplus.length + missing.length > 0) await this.#refresh();
-    // A scenario restores the same rows before each schedule, and a function keeps its plans.
+    // Use a stored function, which caches its query plans: a scenario restores the same rows before each schedule.
     if (this.#restores !== this.#fingerprint + snapshot) {
       const code = literal(body(restoreStatements(this.catalog, this.migrated, wanted)));
       await query(`CREATE OR REPLACE FUNCTION pg_temp.netsplit_restore() RETURNS void LANGUAGE plpgsql AS ${code}`, this.#cannotRestore);
@@ -139,7 +139,7 @@ export class ScratchDatabase implements Part {
     );
   }
 
-  /** By `CatalogTable.name`. */
+  /** Returns the rows by `CatalogTable.name`. */
   async rows(): Promise<ReadonlyMap<string, readonly Row[]>> {
     await this.#refresh();
     const { tables } = this.catalog;
@@ -170,7 +170,7 @@ export class ScratchDatabase implements Part {
     return waiting.length;
   }
 
-  /** These run for each schedule, and planning them takes longer than running them. */
+  /** Runs `sql` as a prepared statement. These queries run for each schedule, and take longer to plan than to execute. */
   async #run(name: string, sql: string): Promise<string> {
     const { query } = this.connected;
     if (this.#prepared.get(name) !== sql) {

@@ -32,7 +32,7 @@ async function freeConnectionsOf(parts: readonly OnServer[]): Promise<number> {
   return Math.min(...free.flat().map(Number));
 }
 
-/** The pools of a Repo on two nodes and the lab's own, which may not all have connected yet. */
+/** Covers a Repo's pools on two nodes plus the lab's own connections, which may not all be open yet. */
 const leastPerRepo = 22;
 
 export async function connectionsOf(parts: readonly OnServer[]): Promise<{ own: number; free: number }> {
@@ -133,7 +133,7 @@ export async function createDatabase(run: Run, keeper: Vm, group: Group): Promis
     await opened('SET jit = off');
     return opened;
   };
-  // A template is never queried, and must have no connection.
+  // Connect lazily: a template database is never queried, and cannot be copied while it has a connection.
   let connection: Promise<Query> | undefined;
   const queryScratch: Query = async (sql, advice) => (await (connection ??= openScratch()))(sql, advice);
   const route = routeOf(group, name);

@@ -4,28 +4,28 @@ import { type Additions, additionsSql, fingerprintSql, mayHaveAdditionsSql } fro
 import { type Catalog, relationsSql } from './catalog';
 import { block, literal } from './quote';
 
-/** Rows are in PostgreSQL's text form, which every type reads back exactly. A sequence is its last value and whether that was used. */
+/** A parsed snapshot. Rows are in PostgreSQL's text format, which round-trips every type. A sequence is `[last_value, is_called]`. */
 export interface Contents extends Additions {
   readonly tables: Readonly<Record<string, readonly string[]>> | null;
   readonly sequences: Readonly<Record<string, readonly [string, boolean]>> | null;
-  /** The columns of each added table, quoted and in order; `null` stands for a generated one. */
+  /** The columns of each added table, quoted and in order. A generated column is `null`. */
   readonly columns?: Readonly<Record<string, readonly (string | null)[]>> | null;
-  /** By table: the versions of the migrations that ran after the lab's. */
+  /** The versions of migrations that ran after the lab migrated the database, by versions table. */
   readonly versions?: Readonly<Record<string, readonly string[]>> | null;
 }
 
 /** A database as its migrations left it. */
 export interface Migrated {
   readonly catalog: Catalog;
-  /** Objects with a higher OID are additions. */
+  /** Objects with a higher OID were added after the migrations. */
   readonly mark: string;
   /** An expression for `Additions.additions`. */
   readonly additions: string;
-  /** By table. */
+  /** The applied migration versions, by versions table. */
   readonly versions: Readonly<Record<string, readonly string[]>>;
 }
 
-/** The one value of a query that is built at run time. */
+/** Dynamic SQL: an expression that runs the query text computed by the expression `query`, and yields its single value. */
 const evaluated = (query: string) => `convert_from(decode((xpath('/row/v/text()', query_to_xml(
   'SELECT encode(convert_to((' || ${query} || ')::text, ''UTF8''), ''hex'') AS v', false, true, '')))[1]::text, 'hex'), 'UTF8')`;
 
@@ -39,12 +39,15 @@ function objectOf(entries: readonly (readonly [key: string, query: string])[], m
 
 const isNotAmong = (versions: readonly string[]) => `version::text <> ALL (ARRAY[${versions.map(literal).join(', ')}]::text[])`;
 
-/** An expression for the versions in these tables, apart from the `known` ones, as JSON. */
+/** An SQL expression for the migration versions in these tables, except the `known` ones, as JSON. */
 export function versionsSql(tables: readonly string[], known: Migrated['versions'] = {}): string {
   return objectOf(tables.map((sql) => [sql, `SELECT json_agg(version::text) FROM ${sql} WHERE ${isNotAmong(known[sql] ?? [])}`]));
 }
 
-/** Returns `Contents` as JSON. It finds the additions by itself, so it also sees those of a transaction that is still open. */
+/**
+ * Builds a query that returns `PostgresSnapshot` as JSON. The query looks up added objects when it runs, so it sees those of its own open
+ * transaction.
+ */
 export function snapshotQuery({ catalog, mark, additions, versions }: Migrated): string {
   const read = (role: string, all: readonly { readonly sql: string }[], query: (sql: string) => string) =>
     objectOf(
@@ -63,7 +66,10 @@ export function snapshotQuery({ catalog, mark, additions, versions }: Migrated):
     'searchPath', current_setting('search_path'))::text`;
 }
 
-/** As a part of the snapshot query, its large plan would be set up for each recorded call, also where nothing was added. */
+/**
+ * Creates a function that lists the added objects. Inlined in the snapshot query, its large plan would be initialized for every recorded
+ * call, even if nothing was added.
+ */
 export const additionsFunction = (signature: string, mark: string) =>
   block([
     `CREATE FUNCTION ${signature} RETURNS json STABLE LANGUAGE plpgsql AS ${literal(`BEGIN RETURN ${additionsSql(mark)}; END`)}`,
@@ -77,7 +83,10 @@ export const mayHaveAdditionsQuery = (mark: string) => `SELECT ${mayHaveAddition
 
 export const fingerprintQuery = (mark: string) => `SELECT ${fingerprintSql(mark)}`;
 
-/** `json` accepts the escapes of NUL and of half a surrogate pair, and `jsonb` does not. This makes plain text of them. */
+/**
+ * Converts row `t` to `jsonb`. Escapes of NUL and of surrogates become literal text, because `json` accepts NUL and unpaired surrogates and
+ * `jsonb` does not.
+ */
 const storable = `regexp_replace(to_json(t.*)::text, ${literal(String.raw`(?<!\\)((?:\\\\)*)\\(?=u0000|u[dD][89a-fA-F])`)}, ${literal(String.raw`\1\\\\`)}, 'g')::jsonb`;
 
 /** Returns the rows by `CatalogTable.sql` as JSON. */
@@ -87,7 +96,7 @@ export function rowsQuery({ tables }: Catalog): string {
   return `SELECT coalesce(${objectOf(tables.map(({ sql, hasJson }) => [sql, `SELECT json_agg(${row(hasJson)}) FROM ONLY ${sql} t`]))}, '{}')::text`;
 }
 
-/** Returns JSON with a text for each uncompared table, by name, that changes when the table does. */
+/** Builds a query that returns a JSON object with a token for each uncompared table, which changes when the table does. */
 export function changesQuery({ uncompared }: Catalog): string {
   return `SELECT coalesce(${objectOf(uncompared.flatMap(({ name, changes }) => (changes ? [[name, changes] as const] : [])))}, '{}')::text`;
 }

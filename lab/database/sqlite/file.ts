@@ -1,4 +1,4 @@
-/** Creates the scratch file that stands in for a SQLite database, in the run's temporary directory. */
+/** Creates the scratch file that replaces a SQLite database, in the run's temporary directory. */
 import { mkdtempSync } from 'node:fs';
 import path from 'node:path';
 import { LabError } from '../../error';

@@ -1,4 +1,4 @@
-/** Reads and replaces what one scratch file holds. */
+/** Reads and restores the contents of one SQLite scratch file. */
 import type { Part } from '../adapter';
 import type { Columns, Created, Row, Scratch, Table, Uncompared } from '../database';
 import { withIdsInRange } from '../unmoved-ids';
@@ -35,9 +35,9 @@ export interface OpenFile extends Omit<Scratch, 'snapshotQuery'> {
 
 export class ScratchFile implements Part {
   readonly scratch: Scratch;
-  /** As of the last `rows`, `restore` or `moveIds`. */
+  /** Cached, and refreshed by `rows`, `restore` and `moveIds`. */
   #catalog: Catalog;
-  /** Of `#catalog`. */
+  /** The schema version at the time `#catalog` was read. */
   #version: string | undefined;
   #moved: ReadonlySet<string> = new Set();
   readonly #types: ReadonlyMap<string, string>;
@@ -142,7 +142,7 @@ export class ScratchFile implements Part {
     return opaque.map(({ name }) => ({ name, kind: 'virtual table without rows of its own', version: undefined }));
   }
 
-  /** The node knows by itself which processes wait for the write lock. */
+  /** Always 0: the node itself tracks which processes wait for SQLite's write lock. */
   async lockWaits(): Promise<number> {
     return 0;
   }

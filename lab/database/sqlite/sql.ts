@@ -9,14 +9,17 @@ export interface SchemaObject {
   readonly sql: string;
 }
 
-/** A virtual table has rows that are `stored` in the file, is an index that is `derived` from another table, or is `opaque`. */
+/**
+ * `table` is an ordinary table. A virtual table is `stored` if its rows are in the file, `derived` if it indexes another table, and
+ * otherwise `opaque`.
+ */
 type Kind = 'table' | 'stored' | 'derived' | 'opaque';
 
 export interface FileContents {
   readonly dialect: 'sqlite';
-  /** The rows of each table that has any, for `literalsOf`. */
+  /** The rows of each non-empty table. A row is a comma-separated list of SQL literals: see `literalsOf`. */
   readonly tables: Readonly<Record<string, readonly string[]>>;
-  /** Their columns, without the generated ones. */
+  /** The columns of those tables, except generated ones. */
   readonly columns: Readonly<Record<string, readonly string[]>>;
   /** The last id of each table with AUTOINCREMENT; absent if no such table was ever created. */
   readonly counters?: Readonly<Record<string, string>>;
@@ -24,7 +27,7 @@ export interface FileContents {
   /** The tables of migration versions. */
   readonly versionsTables: readonly string[];
   readonly hasTriggers: boolean;
-  /** What was created after the migrations, oldest first. */
+  /** The objects created after the migrations, oldest first. */
   readonly added: readonly SchemaObject[];
 }
 
@@ -34,7 +37,7 @@ export interface Catalog {
     readonly name: string;
     readonly kind: Kind;
     readonly sql: string;
-    /** SQLite gives its primary key the next free number. */
+    /** Whether the table has an `INTEGER PRIMARY KEY`, which SQLite numbers automatically. */
     readonly isNumbered: boolean;
     readonly columns: readonly string[];
     readonly primaryKey: readonly string[];
@@ -43,14 +46,14 @@ export interface Catalog {
   readonly hasCounters: boolean;
 }
 
-/** A full-text index refers to rows by it, so it is kept where there is a virtual table. It is not compared. */
+/** Full-text indexes refer to rows by rowid, so snapshots include this column if the file has a virtual table. It is never compared. */
 export const rowid = '_rowid_';
 
 const boolean = (condition: string) => `json(iif(${condition}, 'true', 'false'))`;
 const exists = (condition: string) => `EXISTS (SELECT 1 FROM sqlite_master WHERE ${condition})`;
 const hasCounters = exists("name = 'sqlite_sequence'");
 
-/** Without SQLite's own tables, and those in which a virtual table keeps its data. */
+/** CTEs that list the schema, except SQLite's internal tables and the shadow tables of virtual tables. */
 const schema = `
   listed AS MATERIALIZED (SELECT name, type, wr FROM pragma_table_list WHERE schema = 'main'),
   objects AS MATERIALIZED (SELECT type, name, sql FROM sqlite_master
@@ -78,14 +81,15 @@ export const catalogQuery = `
         FROM pragma_foreign_key_list(t.name) GROUP BY id)))))
     FROM tables t)))`;
 
-/** Its result differs after any change of the schema. */
+/** Returns a number that changes with every schema change. */
 export const schemaVersionQuery = 'PRAGMA schema_version';
 
 export const hasRows = ({ kind }: Catalog['tables'][number]) => kind === 'table' || kind === 'stored';
 
 /**
- * Returns a query, which returns `FileContents` as JSON. SQLite cannot build a query and run it in one statement, and a test may have created tables in a
- * transaction that is still open. Empty tables are left out of it, because most of its time goes to preparing it.
+ * Builds a query that returns the SQL of a second query, which returns `FileContents` as JSON. Two steps are needed because SQLite has no
+ * dynamic SQL, and a test may have created tables in an open transaction. The second query omits empty tables, because preparing it takes
+ * most of its time.
  */
 export function snapshotQuery(migrated: Catalog, versionsTables: readonly string[]): string {
   const empty = migrated.tables.filter(hasRows).map(({ name }) => `iif(EXISTS (SELECT 1 FROM ${identifier(name)}), '', ${literal(name)})`);
@@ -111,7 +115,7 @@ export function snapshotQuery(migrated: Catalog, versionsTables: readonly string
     || ') WHERE column2 <> ''[]'')))'`;
 }
 
-/** A number that a constraint limits may not have nine digits. */
+/** Whether the table has an AUTOINCREMENT counter that the lab may move. A key with a CHECK constraint might not allow nine-digit ids. */
 export function hasCounter({ sql, isNumbered, primaryKey }: Catalog['tables'][number]): boolean {
   const text = sql.toLowerCase().replace(/["`\s]/g, '');
   const isLimited = ['=', '<', 'between', 'in('].some((operator) => text.includes(`check(${primaryKey[0]?.toLowerCase()}${operator}`));
@@ -138,7 +142,9 @@ export const rebuildStatements = ({ virtual }: FileContents): readonly string[] 
 const isTrigger = ({ type }: SchemaObject) => type === 'trigger';
 const drop = ({ type, name }: SchemaObject) => `DROP ${type.toUpperCase()} IF EXISTS ${identifier(name)}`;
 
-/** For a connection that does not enforce foreign keys. Triggers cannot be turned off, so they are dropped and created again. */
+/**
+ * Returns the SQL that restores `wanted`. Run it with foreign keys off. SQLite cannot disable triggers, so they are dropped and recreated.
+ */
 export function restoreScript(present: Catalog, migrated: Catalog, wanted: FileContents): string {
   const known = new Set(migrated.objects.map(({ name }) => name));
   const added = present.objects.filter(({ name }) => !known.has(name));

@@ -1,14 +1,17 @@
-/** SQLite's values as a snapshot has them: literals in printable ASCII, which keep each value's storage class and bytes. */
+/** Encodes SQLite values for snapshots as SQL literals in printable ASCII, which preserve each value's storage class and bytes. */
 import { isUtf8 } from 'node:buffer';
 
 export const literal = (text: string) => `'${text.replaceAll("'", "''")}'`;
 export const identifier = (name: string) => `"${name.replaceAll('"', '""')}"`;
 
-/** SQL for the literal of the column `@`. `quote` would stop at a NUL, and the driver stores a binary id as text. */
+/**
+ * SQL that formats a column as a literal. `@` is the placeholder for the column. Non-printable text is hex-encoded, because `quote` stops
+ * at a NUL and the driver stores binary ids as text.
+ */
 export const literalSql = `CASE WHEN typeof(@) = 'text' AND (length(@) <> length(CAST(@ AS BLOB)) OR @ GLOB '*[^ -~]*')
   THEN 'CAST(X''' || hex(@) || ''' AS TEXT)' ELSE quote(@) END`;
 
-/** A row is its literals with commas between them. */
+/** Splits a snapshot row, a comma-separated list of SQL literals. */
 export function literalsOf(row: string): readonly string[] {
   const literals: string[] = [];
   let [start, isQuoted] = [0, false];
@@ -34,7 +37,9 @@ export function stringOf(sql: string): string | undefined {
   return bytes && isUtf8(bytes) && !bytes.includes(0) ? bytes.toString() : undefined;
 }
 
-/** The value as `Row` has it. `type` is that of its field in an Ecto schema; without one, 16 bytes are taken for a UUID. */
+/**
+ * Converts an SQL literal to a `Row` value. `type` is the Ecto field type. Without one, 16 bytes that are not text are treated as a UUID.
+ */
 export function textOf(sql: string, type = ''): string | null {
   if (sql === 'NULL') return null;
   if (type === 'boolean' && (sql === '0' || sql === '1')) return String(sql === '1');

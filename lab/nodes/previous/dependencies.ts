@@ -1,4 +1,4 @@
-/** The dependencies that the old version locks differently. The user fetches them into the cache. */
+/** The dependencies whose `mix.lock` entries differ in the old version. The user fetches them into the lab's cache. */
 import { existsSync, readFileSync, statSync, utimesSync } from 'node:fs';
 import path from 'node:path';
 import { isWithin } from '../../../host/paths';
@@ -11,9 +11,9 @@ import type { Run } from '../run';
 import type { Export } from './export';
 
 export interface Dependencies extends Overlay {
-  /** The `MIX_DEPS_PATH` to fetch them to. */
+  /** The `MIX_DEPS_PATH` into which the user fetches them. */
   readonly directory: string;
-  /** Those for which the user's build does not do, each with a text that changes with its version. */
+  /** The dependencies that cannot be reused from the user's build, each with a cache key that changes with its version. */
   readonly rebuilt: ReadonlyMap<string, string>;
 }
 
@@ -32,7 +32,7 @@ export async function dependenciesOf(run: Run, { root, dependencySources }: Proj
   if (existsSync(directory)) keepRecent(directory);
 
   const rebuilt = new Map(differing);
-  // A dependency may have compiled the macros and structs of another one into itself.
+  // Rebuild dependents too: they may have inlined the macros and structs of a changed dependency.
   for (const [name] of rebuilt)
     for (const [other, entry] of former) if (entry.includes(`{:${name},`)) rebuilt.set(other, digest(...differing.flat()));
 

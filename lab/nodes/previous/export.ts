@@ -1,4 +1,4 @@
-/** Exports the files in which a commit differs from the working tree. The others, and those that git ignores, are the user's. */
+/** Exports the files in which a commit differs from the working tree. Unchanged and git-ignored files are taken from the working tree. */
 import { cpSync, existsSync, lstatSync, mkdtempSync, readlinkSync } from 'node:fs';
 import path from 'node:path';
 import { isWithin, upwards } from '../../../host/paths';
@@ -10,9 +10,9 @@ import type { Run } from '../run';
 import { Git, shellWord } from './git';
 import { resolvePointer } from './lfs';
 
-/** `hidden` has every file that differs. */
+/** An overlay whose `hidden` lists every file that differs between the commit and the working tree. */
 export interface Export extends Overlay {
-  /** It has the commit's version of them under their real paths. */
+  /** The directory that holds the commit's version of each differing file, under the file's full real path. */
   readonly tree: string;
 }
 
@@ -46,7 +46,7 @@ export async function exportCommit(run: Run, repository: string, commit: string)
       if (mode === submodule || mode === absent) continue;
       const content = await resolvePointer(git, top, tree + file);
       if (content === 'missing') pointers.push(path.relative(repository, file));
-      // The mirror may have the pointer from a run before its content was fetched.
+      // Give resolved LFS content its own id: the mirror may still hold the pointer from a run before the content was fetched.
       entries.set(file, entryOf(tree, file, `${mode} ${blob}${content === 'resolved' ? ' content' : ''}`));
     }
     if (pointers.length === 0) return;
@@ -66,7 +66,7 @@ export async function exportCommit(run: Run, repository: string, commit: string)
   return { tree, hidden, entries };
 }
 
-/** With the mode and the object that the commit has. `git diff` refreshes the index, so it gets a copy. */
+/** Lists the differing files with their mode and blob id in the commit. Uses a copy of the index, because `git diff` refreshes it. */
 async function differencesOf(git: Git, top: string, commit: string, index: string) {
   const theirs = path.resolve(top, await git.read(['rev-parse', '--git-path', 'index']));
   if (existsSync(theirs)) cpSync(theirs, index, { preserveTimestamps: true });
@@ -75,7 +75,7 @@ async function differencesOf(git: Git, top: string, commit: string, index: strin
   return [...raw.matchAll(/:(\d+) \d+ (\w+) [^\0]*\0([^\0]*)\0/g)].map(([, mode = '', blob = '', name = '']) => ({ mode, blob, name }));
 }
 
-/** Not every project tells git to ignore what Mix writes. */
+/** Whether the file is `mix.lock` or is under `deps` or `_build`. Not every project has these in `.gitignore`. */
 function isOfMix(file: string, top: string): boolean {
   const named = upwards(file).filter((each) => /\/(?:deps|_build|mix\.lock)$/.test(each) && isWithin(top, path.dirname(each)));
   return named.some((each) => existsSync(path.join(path.dirname(each), 'mix.exs')));

@@ -1,4 +1,4 @@
-/** Asks git about the user's repository. It runs no hook and fetches nothing. */
+/** Runs git on the user's repository, without hooks and without fetching. */
 import { execFile } from 'node:child_process';
 import { excerpt, LabError } from '../../error';
 import type { Environment } from '../child';
@@ -9,7 +9,7 @@ const readOnly = { GIT_OPTIONAL_LOCKS: '0', GIT_NO_LAZY_FETCH: '1', GIT_ALLOW_PR
 
 interface Options {
   readonly input?: string;
-  /** A file in place of the user's index. */
+  /** An index file to use instead of the user's (`GIT_INDEX_FILE`). */
   readonly index?: string;
 }
 
@@ -34,7 +34,7 @@ export class Git {
     });
   }
 
-  /** The output without its last line end. */
+  /** Returns the output without its trailing newline. Throws if git fails. */
   async read(args: readonly string[], options?: Options): Promise<string> {
     const { ok, output, errors } = await this.run(args, options);
     if (ok) return output.replace(/\n$/, '');
@@ -43,12 +43,12 @@ export class Git {
     );
   }
 
-  /** The id of an object, if there is one. */
+  /** Resolves a revision to an object id, or `undefined` if there is none. */
   async find(name: string): Promise<string | undefined> {
     const { ok, output } = await this.run(['rev-parse', '--verify', '--quiet', name]);
     return ok ? /^[\da-f]+$/.exec(output.trim())?.[0] : undefined;
   }
 }
 
-/** For a command that the user is to run. */
+/** Shell-quotes an argument of a command that is shown to the user. */
 export const shellWord = (text: string): string => (/^[\w./@+-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`);

@@ -1,11 +1,14 @@
-/** Where an old version is built. A run has that directory to itself; later runs reuse it for any commit, so Mix compiles only what differs. */
+/**
+ * Allocates the build directory of an old version. A run locks it for itself. Later runs reuse it for any commit, so Mix compiles
+ * incrementally.
+ */
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { entriesOf, remove, tryLock } from '../directories';
 import { homeOf, type Project } from '../project';
 import type { Run } from '../run';
 
-/** More builds exist only while more are in use at once. */
+/** The number of old-version builds kept between runs. Extra builds for concurrent runs are deleted when those end. */
 const kept = 3;
 
 export function claimHome(run: Run, project: Project, commit: string): string {

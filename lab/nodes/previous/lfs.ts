@@ -1,4 +1,4 @@
-/** Files in Git LFS. A commit has only a pointer to the content, and git's own filter would fetch what is missing. */
+/** Resolves Git LFS pointers from the local store. Git's own smudge filter is avoided because it would download missing content. */
 import { chmodSync, copyFileSync, lstatSync, readFileSync, statSync } from 'node:fs';
 import path from 'node:path';
 import type { Git } from './git';

@@ -1,4 +1,4 @@
-/** Which line of the working tree a line of the old version has become, and the reverse. */
+/** Maps line numbers between the old version and the working tree. */
 import { cpSync, lstatSync, mkdirSync, mkdtempSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import type { Place } from '../../history/place';
@@ -7,7 +7,7 @@ import type { Run } from '../run';
 import type { Export } from './export';
 import { Git } from './git';
 
-/** The lines from `start` and before `end` differ. */
+/** A changed line range in each version. `end` is exclusive. */
 type Hunk = Readonly<Record<Version, { readonly start: number; readonly end: number }>>;
 
 /** A source file that differs, with its path in each version that has it. */
@@ -23,7 +23,10 @@ const isFile = (file: string) => {
   }
 };
 
-/** Git compares two directories, so that it also finds a rename to a file that it does not track. */
+/**
+ * Diffs the source files of the two versions. Runs `git diff --no-index` on two directories, so that renames to untracked files are
+ * detected too.
+ */
 export async function editsOf(run: Run, root: string, { tree, hidden }: Export): Promise<readonly Edit[]> {
   const directory = mkdtempSync(path.join(run.directory, 'edits-'));
   const sources = [...hidden].filter((file) => /\.(?:exs?|[eh]rl|[hl]?eex)$/.test(file));
@@ -42,7 +45,7 @@ export async function editsOf(run: Run, root: string, { tree, hidden }: Export):
   }));
 }
 
-/** Git names an empty range by the line before it. */
+/** Parses `line,count` from a hunk header. For an empty range, git gives the line before it. */
 function rangeOf(text = ''): Hunk[Version] {
   const [line = 0, count = 1] = text.split(',').map(Number);
   return count === 0 ? { start: line + 1, end: line + 1 } : { start: line, end: line + count };
@@ -62,7 +65,9 @@ export function placeOf(edits: readonly Edit[], { path: file, line }: Place, ver
   };
 }
 
-/** Ecto knows a migration by its number, whatever else has changed. */
+/**
+ * Returns the code lines of the migrations added since the old version. Like Ecto, it identifies a migration only by its version number.
+ */
 export function newMigrations(edits: readonly Edit[], root: string): Deploy['migrations'] {
   const numberOf = (file = '') => /migrat.*\/(\d+)_[^/]*\.exs$/.exec(file)?.[1];
   const files = edits.flatMap((edit) => (edit.new && numberOf(edit.new) && numberOf(edit.new) !== numberOf(edit.old) ? [edit.new] : []));

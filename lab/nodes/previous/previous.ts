@@ -15,11 +15,11 @@ import { checkRef } from './ref';
 import { alignModules } from './same-modules';
 
 export interface Previous extends Deploy {
-  /** Its `root` and its directories are those of the working tree. Its files are in `compiledIn`. */
+  /** The old build. Its `root` and directories are working tree paths, while its actual files are under `compiledIn`. */
   readonly project: Project;
   /** The files that differ from the working tree, also untracked ones, relative to the project's root. */
   readonly changed: readonly string[];
-  /** The place in the working tree for one in `version`, with `old` if the old version has the file. A deleted file is at `mix.exs:1`. */
+  /** Maps a place in `version` to the working tree, and sets `old` if the old version has the file. A deleted file maps to `mix.exs:1`. */
   placeOf(place: Place, version: Version): Place;
 }
 

@@ -1,6 +1,7 @@
 /**
- * A closure runs only where its module has the same MD5, and `Logger` and `__DIR__` put the directory of the build into that. Releases are built
- * in one directory. So an old module that differs from the new one only in that directory gets the new one's constants, and keeps its own lines.
+ * Gives unchanged modules the same MD5 in both builds, because a closure runs on another node only if its module's MD5 matches. `Logger`
+ * and `__DIR__` embed the build directory, which differs in the lab but not between real releases. An old module that differs only in that
+ * path gets the new module's constants and keeps its own line numbers.
  */
 import { readFileSync, statSync, utimesSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
@@ -10,10 +11,10 @@ import { outOf } from '../paths';
 import type { Project } from '../project';
 
 const code = ['AtU8', 'Code', 'ImpT', 'ExpT'];
-/** The table of closures and the attribute `vsn` are derived from the MD5. */
+/** Besides the constants, this includes the closure table and the attributes (`vsn`), which are derived from the MD5. */
 const adopted = ['StrT', 'LitT', 'FunT', 'Attr'];
 
-/** The paths of two mirrors differ only in the name of their home, which has a fixed length. */
+/** Patches the old build in place. Relies on the two mirror paths differing only in one directory name of fixed length. */
 export function alignModules(oldMirror: string, { layout, build }: Project): void {
   const [oldName = '', newName = ''] = [oldMirror, layout.mirror].map((mirror) => path.basename(path.dirname(mirror)));
   const textOf = (chunks: Chunks) =>
@@ -30,7 +31,7 @@ export function alignModules(oldMirror: string, { layout, build }: Project): voi
   }
 }
 
-/** A compressed module has no chunks that can be compared. */
+/** Returns no chunks for a compressed `.beam` file, which therefore is not compared. */
 function read(file: string): Chunks {
   const beam = readFileSync(file);
   return beam.toString('latin1', 0, 4) === 'FOR1' ? chunksOf(beam) : new Map();

@@ -1,4 +1,4 @@
-/** Chooses the recorded calls that are worth crashing. Memory grows with the distinct calls. */
+/** Chooses the recorded calls to kill and retry. Memory use grows only with the number of distinct calls. */
 import { checksum } from '../../../core/text/checksum';
 import { counted } from '../../../core/text/words';
 import type { Scenario } from '../scenario';
@@ -6,11 +6,11 @@ import { durableStepsIn, effectsOf } from './durable';
 import { accessOf, nameOf, type Pair, skipReason, titleOf } from './pairs';
 import type { CallEvent, RecordedEvent } from './recording';
 
-/** A function that dispatches on its argument, such as the handler of a webhook, has many. */
+/** A function that dispatches on its argument, such as a webhook handler, can have many distinct calls. */
 const mostForFunction = 8;
 
 export interface CrashSelection {
-  /** Each is a call with itself. */
+  /** Each pair has the same call as `a` and `b`. */
   readonly pairs: readonly Pair[];
   readonly notes: readonly string[];
 }
@@ -21,8 +21,8 @@ function isWorthCrashing(call: CallEvent): boolean {
 }
 
 /**
- * One call for each set of statements and whether each changed rows: the smallest recording alone may have had nothing to delete. A read counts
- * by its table, and a write by its text, which has the columns that it sets.
+ * Picks one call per distinct set of statements, also distinguished by whether each changed rows: the smallest recording may have had
+ * nothing to delete. A SELECT or INSERT is identified by its table, and other writes by their SQL, which includes the columns set.
  */
 export async function selectCrashes(events: AsyncIterable<RecordedEvent> | Iterable<RecordedEvent>): Promise<CrashSelection> {
   const statements = new Map<number, string>();
@@ -47,20 +47,25 @@ export async function selectCrashes(events: AsyncIterable<RecordedEvent> | Itera
   };
 }
 
-/** A loop needs a second round to be left half done. Beyond that, fewer rows are quicker. */
+/**
+ * Prefers a call that repeats a write, since a loop needs two iterations to be left half done. Then prefers the smaller snapshot, which
+ * runs faster.
+ */
 function isBetter(call: CallEvent, other: CallEvent | undefined): boolean {
   const writes = (one: CallEvent) => one.statements.filter(({ wrote }) => wrote).map(({ id }) => id);
   const loops = (one: CallEvent) => Number(new Set(writes(one)).size < writes(one).length);
   return other === undefined || (loops(call) - loops(other) || other.size - call.size) > 0;
 }
 
-/** An `INSERT` names only the columns that the test filled in. */
+/**
+ * Returns the key by which statements are compared. An `INSERT` is keyed by table, because its columns vary with what the test filled in.
+ */
 function shapeOf(sql: string): string {
   const { verb, tables } = accessOf(sql);
   return verb === 'SELECT' || verb === 'INSERT' ? `${verb} ${tables[0]}` : sql;
 }
 
-/** From the scenario that races the call with itself. */
+/** Turns the scenario that races `call` with itself into a crash-and-retry scenario. */
 export function crashScenario(scenario: Scenario, call: CallEvent): Scenario {
   return { ...scenario, name: `${titleOf(call)} with a crash and a retry`, crashes: 'only', hasEffects: true };
 }

@@ -1,4 +1,4 @@
-/** What a recorded call left behind. */
+/** The durable results of a recorded call: committed writes and external effects. */
 import type { CallEvent } from './recording';
 
 /** How many commits, writes outside a transaction and effects the call had in its test. */
@@ -16,7 +16,7 @@ export function durableStepsIn({ statements, timeline = [] }: CallEvent): number
     if (kind === 'begin') depth++;
     else if (kind === 'mail' || kind === 'provider') count++;
     else if (depth > 0) {
-      // An inner transaction is another Repo's.
+      // A nested transaction belongs to another Repo, so its commit counts separately.
       if (kind === 'commit' && (isPending || depth > 1)) count++;
       if (--depth === 0) isPending = false;
     }
@@ -25,11 +25,11 @@ export function durableStepsIn({ statements, timeline = [] }: CallEvent): number
   return count;
 }
 
-/** Whether rows that it wrote were not rolled back. */
+/** Whether any of the call's writes were committed. */
 export const keepsWrites = (call: CallEvent): boolean =>
   durableStepsIn({ ...call, timeline: call.timeline?.filter((moment) => !('table' in moment)) ?? [] }) > 0;
 
-/** The tables of its mail and of what it changed at providers. */
+/** Returns the pseudo-table names of the call's external effects: mail sent and changes at providers. */
 export const effectsOf = ({ timeline = [] }: CallEvent): readonly string[] => [
   ...new Set(timeline.flatMap((moment) => ('table' in moment ? [moment.table] : []))),
 ];

@@ -1,4 +1,4 @@
-/** Puts the scenarios first in which a failure is likeliest and costs most, so that a run that is cut short has tried those. */
+/** Sorts scenarios by how likely and how costly a failure is, so that a run that ends early has tried the most important. */
 import type { Columns } from '../../database/database';
 import type { Scenario } from '../scenario';
 import { tableName } from './derived/rows';
@@ -6,7 +6,7 @@ import { functionOf, type Pair } from './pairs';
 import type { CallEvent, RecordedEvent } from './recording';
 
 export interface Facts {
-  /** Those of the scenarios. A scenario's id is the key of its pair. */
+  /** The pairs behind the scenarios. A scenario's id is the key of its pair. */
   readonly pairs: readonly Pair[];
   readonly events: AsyncIterable<RecordedEvent> | Iterable<RecordedEvent>;
   readonly columns: Readonly<Record<string, Columns>>;
@@ -14,13 +14,13 @@ export interface Facts {
   readonly warned: ReadonlySet<string>;
 }
 
-/** Each outweighs all below it. */
+/** Each weight exceeds the sum of the smaller ones. */
 const weights = { warned: 4, changesAmount: 2, insertsAmount: 1 };
 
 const fraction = /^(?:numeric|decimal|money|real|double|float)/;
 const integer = /^(?:smallint|integer|bigint)$/;
 
-/** Scenarios of equal weight keep their order. */
+/** Sorts by descending weight. The sort is stable. */
 export async function inOrder(scenarios: readonly Scenario[], { pairs, events, columns, warned }: Facts): Promise<readonly Scenario[]> {
   const statements = new Map<number, string>();
   for await (const event of events) if (event.type === 'statement') statements.set(event.id, event.sql);
@@ -42,7 +42,7 @@ export async function inOrder(scenarios: readonly Scenario[], { pairs, events, c
   const byKey = new Map(pairs.map((pair) => [pair.key, [pair.a, pair.b]]));
   const weightOf = ({ id, crashes }: Scenario): number => {
     const calls = byKey.get(id) ?? [];
-    // The warnings are about two calls that overlap.
+    // Lint warnings concern overlapping calls, so they do not boost crash-only scenarios.
     return (crashes !== 'only' && calls.some(isWarned) ? weights.warned : 0) + Math.max(0, ...calls.map(amountWeightOf));
   };
   return scenarios
@@ -51,7 +51,7 @@ export async function inOrder(scenarios: readonly Scenario[], { pairs, events, c
     .map(({ scenario }) => scenario);
 }
 
-/** The columns of each table that hold a number other than a key, as Ecto names keys. */
+/** Returns each table's numeric columns, except `id` and `*_id`. */
 function numbersIn(columns: Facts['columns']): ReadonlyMap<string, readonly { readonly name: string; readonly type: string }[]> {
   return new Map(
     Object.values(columns)

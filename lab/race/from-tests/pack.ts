@@ -1,4 +1,4 @@
-/** Reads the `data.pack` of `Netsplit.Record.Log`, in which each content follows its MD5 and its size. */
+/** Reads the `data.pack` file of `Netsplit.Record.Log`. Each entry is an MD5, a 32-bit size and the content. */
 import { closeSync, existsSync, openSync, readSync } from 'node:fs';
 
 type Index = ReadonlyMap<string, { readonly start: number; readonly size: number }>;

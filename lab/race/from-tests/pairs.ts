@@ -5,20 +5,21 @@ import { effectsOf, keepsWrites } from './durable';
 import type { CallEvent, RecordedEvent } from './recording';
 
 /**
- * - `self`: a writing call, twice. It may return an error, as one that counts a failed login does.
- * - `refused`: a writing call, and the test's next call, which was refused.
- * - `next`: a writing call, and the test's next writing call.
- * - The others are in no single test, and come from `derived`.
+ * How a pair was formed:
+ * - `self`: a writing call, twice. It may return an error, like one that counts a failed login.
+ * - `refused`: a writing call and a following call of its test, which was rejected.
+ * - `next`: a writing call and its test's next writing call.
+ * - Other kinds occur in no single test: see `derived/`.
  */
 export type PairKind = 'self' | 'refused' | 'next' | Derivation;
 
 export interface Pair {
-  /** Calls that did the same have the same key, in every run. */
+  /** Equivalent pairs have the same key, which is stable across runs. */
   readonly key: string;
   readonly kind: PairKind;
   readonly a: CallEvent;
   readonly b: CallEvent;
-  /** As in `Scenario`. */
+  /** See `Scenario.repeats`. */
   readonly repeats?: number;
 }
 
@@ -28,7 +29,7 @@ export interface Selection {
   readonly tests: number;
   readonly failedTests: number;
   readonly writingCalls: number;
-  /** The writes of all logged calls. Calls that did the same are one group. */
+  /** The writes of all logged calls, with equivalent calls merged into one group. */
   readonly writes: readonly WriteGroup[];
   /** The public functions that were running when a row changed: `Shop.buy`. */
   readonly writers: ReadonlySet<string>;
@@ -79,19 +80,19 @@ export async function selectPairs(
       const { verb = '', tables = [] } = statements.get(id) ?? {};
       return { verb, tables: [...tables, ...(changed ?? []).map((name) => name.toLowerCase())], wrote };
     });
-  // A loop over three rows is no other scenario than a loop over two.
+  // Deduplicate statements, so that loops over two and three rows give the same scenario.
   const shapeOf = (call: CallEvent) => [...new Set(accesses(call).map(({ verb, tables }) => `${verb} ${tables[0] ?? ''}`))].join(',');
   const rowsOf = (call: CallEvent) => Object.values(call.snapshot).map(read).join();
 
   const touchesWrittenTable = (a: CallEvent, b: CallEvent) => {
     const written = accesses(a).flatMap(({ wrote, tables }) => (wrote ? tables : []));
-    // A call that is refused by its struct has run no statement on that table.
+    // A call may be rejected from the fields of a struct argument alone, without querying that struct's table.
     const loaded = isRefused(b) ? (b.loads ?? []).map((name) => name.toLowerCase()) : [];
     const touched = [...accesses(b).flatMap(({ tables }) => tables), ...loaded];
     return touched.some((table) => written.includes(table));
   };
 
-  /** Both calls start from the rows that `a` saw, so `b` must not name a row that was inserted later. */
+  /** Whether `b` refers to a row inserted after `a` began. That row would be missing, since both calls start from the snapshot of `a`. */
   const needsLaterRow = (a: CallEvent, b: CallEvent) => {
     if (b.identifiers.length === 0) return false;
     const [before, after] = [rowsOf(a), rowsOf(b)];
@@ -100,7 +101,7 @@ export async function selectPairs(
     return b.identifiers.some((id) => has(after, id) && !has(before, id));
   };
 
-  /** A call with more effects shows more. Beyond that, fewer rows are quicker. */
+  /** Prefers the call with more external effects, which can reveal more, and then the smaller snapshot, which runs faster. */
   const isBest = (key: string, a: CallEvent) => {
     const other = best.get(key)?.a;
     return other === undefined || (effectsOf(a).length - effectsOf(other).length || other.size - a.size) > 0;
@@ -130,7 +131,7 @@ export async function selectPairs(
   const addSuccessive = (a: CallEvent, b: CallEvent) => {
     if (skipReason(a) || skipReason(b) || (nameOf(a) === nameOf(b) && a.arguments === b.arguments)) return;
     const kind = isRefused(b) ? 'refused' : 'next';
-    // Invalid input is refused without a statement too, and must not displace a refusal by the rows.
+    // Key rejections that ran no SQL separately: they may be mere input validation, and must not displace a rejection based on rows.
     const key = `${kind} ${a.route ?? nameOf(a)} ${b.route ?? nameOf(b)} ${b.refusal ?? ''}${b.statementCount === 0 ? ' by its arguments' : ''}`;
     if (isBest(key, a) && touchesWrittenTable(a, b) && !needsLaterRow(a, b)) best.set(key, { key, kind, a, b });
   };
@@ -141,7 +142,7 @@ export async function selectPairs(
       counts.tests += event.total - event.excluded - event.skipped;
       counts.failedTests += event.failures;
     } else {
-      // It is logged for its effects, to be run twice.
+      // A job that writes no rows is logged only for the retry check of its external effects.
       if (event.job && event.writes === 0 && !isRefused(event)) continue;
       if (event.writes > 0) addWrites(event);
       const previous = lastWrites.get(event.test);

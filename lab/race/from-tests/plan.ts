@@ -30,7 +30,7 @@ const reportTests = request('Netsplit.Record.Progress', 'start');
 const testRecorded = event<null>('test_recorded');
 const finish = request<NoArgument, Finished>('Netsplit.Record', 'finish');
 
-/** The rows are read before each writing call, and restored before each schedule. */
+/** Limits the snapshot size, because one is taken before each writing call and restored before each schedule. */
 const maxSnapshotBytes = 2_000_000;
 
 /**
@@ -112,7 +112,10 @@ function recordableDatabase({ database }: Lab): Database {
   return database;
 }
 
-/** `choose` returns the test files: none for all. After `undefined` no test runs, and only the code is read. */
+/**
+ * Runs `mix test` with recording. `choose` returns the test files, an empty list for all, or `undefined` to run no tests and only analyse
+ * the code.
+ */
 async function record(
   lab: Lab,
   { directory }: Recording,
@@ -126,8 +129,8 @@ async function record(
   let unrecorded: readonly string[] = [];
   let finished: Finished | undefined;
   const { output } = await lab.mixTest({
-    // A fixed order, so that each shard of a CI matrix finds the same scenarios.
-    // Recorded tests that run side by side would wait too long for SQLite's one writer.
+    // A fixed seed lets each shard of a CI matrix find the same scenarios.
+    // On SQLite, run tests one at a time: concurrent ones would wait too long for the write lock.
     args: () => files && ['--seed', '0', ...(lab.database?.isEmbedded ? ['--max-cases', '1'] : []), ...files],
     beforeGuard: async (vm) => {
       files = await choose(vm);

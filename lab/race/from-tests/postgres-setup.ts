@@ -6,14 +6,14 @@ import type { Contents } from '../../database/postgres/sql';
 import { idRange } from '../../history/ids';
 import { heredoc, markTimes } from './times';
 
-/** Also arrays and ranges of them. */
+/** Whether the column holds dates or timestamps, including arrays and ranges of them. */
 const isTime = (column: Column | null | undefined) => /^(?:date|timestamp|ts(?:tz)?(?:multi)?range)/.test(column?.type ?? '');
 
 export function postgresSetup(repo: string, recorded: Contents, initial: Contents, columns: Columns): readonly string[] {
   return statementsOf(recorded, initial, columns).map((sql) => `${repo}.query!(${heredoc(sql)})`);
 }
 
-/** Whether `text` occurs where it is not moved as a time. */
+/** Whether `text` is the value of a column that is not of a time type, and so is not shifted on replay. */
 export function isTextInPostgres(text: string, contents: Contents, columns: Columns): boolean {
   return Object.entries(contents.tables ?? {}).some(([table, rows]) => {
     const types = columnsOf(table, contents, columns);
@@ -28,7 +28,7 @@ export function postgresRows(table: string, contents: Contents, columns: Columns
   );
 }
 
-/** `values` lacks the generated columns. */
+/** Returns `row`, in PostgreSQL's text format, with its fields replaced by `values`, which omits generated columns. */
 export function postgresRowWith(
   row: string,
   values: readonly (string | null)[],
@@ -43,7 +43,7 @@ export function postgresRowWith(
   return `(${fields.map((field) => (field === null ? '' : quoted(field))).join(',')})`;
 }
 
-/** A table that a test has created has its types in the statement that creates it. */
+/** Returns a table's columns. For a table that a test created, the types are parsed from its CREATE statement. */
 function columnsOf(table: string, recorded: Contents, migrated: Columns): Columns[string] {
   const names = recorded.columns?.[table];
   if (!names) return migrated[table] ?? [];
@@ -55,7 +55,7 @@ function columnsOf(table: string, recorded: Contents, migrated: Columns): Column
 
 function statementsOf(recorded: Contents, initial: Contents, columns: Columns): readonly string[] {
   const seeds = Object.entries(initial.tables ?? {});
-  // The migrations write their rows again in each run, but with other UUIDs.
+  // Keep the rows that migrations seed only if they are unchanged and have no UUIDs, which differ in each run.
   const keepsSeeds = seeds.every(([table, rows]) => {
     const present = new Set(recorded.tables?.[table]);
     return rows.every((row) => present.has(row) && !/-[\da-f]{4}-[\da-f]{12}/.test(row));
@@ -65,14 +65,14 @@ function statementsOf(recorded: Contents, initial: Contents, columns: Columns): 
     const rows = all.filter((row) => !kept.has(row)).map(fieldsOf);
     return rows.length > 0 ? [insertOf(table, columnsOf(table, recorded, columns), rows)] : [];
   });
-  // Other tests have advanced the sequences too. Only those matter whose range has a value in these rows.
+  // Other tests advanced sequences too, so skip those whose id range does not occur in these rows.
   const rangeOf = (id: number) => Math.floor((id - idRange.first) / idRange.size);
   const ranges = new Set(inserts.flatMap((sql) => sql.match(/\d{9,10}/g) ?? []).map((id) => rangeOf(Number(id))));
   const isUsed = (value: number) => value < idRange.first || ranges.has(rangeOf(value));
   const setvals = Object.entries(recorded.sequences ?? {})
     .filter(([name, [value]]) => value !== initial.sequences?.[name]?.[0] && isUsed(Number(value)))
     .map(([name, [value]]) => `setval(${literal(unqualified(name))}, ${value})`);
-  // The recorded rows include those that the application writes when it starts.
+  // Clear the tables first: the recorded rows already include those that the application writes at startup.
   const replaced = Object.keys({ ...initial.tables, ...recorded.tables }).filter((table) => !(keepsSeeds && initial.tables?.[table]));
   return [
     ...(recorded.additions ? [createStatement(recorded, literal)] : []),
@@ -98,7 +98,7 @@ function insertOf(table: string, columns: Columns[string], rows: readonly (reado
 
 const unqualified = (name: string) => name.replace(/^public\./, '');
 
-/** On one line and without three quotes in a row, so that it can stand in a heredoc. */
+/** Returns an SQL literal that is safe inside an Elixir heredoc: one line, and no triple quotes. */
 function literal(value: string | null): string {
   if (value === null) return 'NULL';
   const escaped = value.replace(/\\|"(?="")|[\p{Cc}\p{Cf}\u2028\u2029]/gu, (character) =>

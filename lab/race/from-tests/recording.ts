@@ -1,4 +1,4 @@
-/** What `Netsplit.Record` writes while the tests run: a log with one event a line, and the files that it names. */
+/** Reads the output of `Netsplit.Record`: a log with one JSON event per line, and the data files that the events refer to. */
 import { createHash } from 'node:crypto';
 import { createReadStream, existsSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
@@ -8,66 +8,75 @@ import type { Place } from '../../history/place';
 import type { SkipReason } from '../scenario';
 import { Pack } from './pack';
 
-/** The start or the end of a transaction, or an effect. `after` is the number of the call's statements before it. */
+/** A transaction boundary or an external effect within a call. `after` is the number of statements that ran before it. */
 export type Moment =
   | { readonly after: number; readonly kind: 'begin' | 'commit' | 'rollback' }
-  /** `table` is as in lab/history/effects.ts. A job is a statement on `oban_jobs`, also if Oban ran it inline. */
+  /**
+   * `table` is the effect's pseudo-table: see lab/history/effects.ts. A job is logged as a statement on `oban_jobs` instead, even if Oban
+   * ran it inline.
+   */
   | { readonly after: number; readonly kind: EffectKind; readonly table: string };
 
-/** An outermost call of the application, a request or a LiveView event that changed rows or was refused. */
+/** A top-level application call, HTTP request or LiveView event that changed rows or was rejected. */
 export interface CallEvent {
   readonly type: 'call';
-  /** The same for all calls of one test. */
+  /** Identifies the test that made the call. */
   readonly test: string;
   /** The line of the test. */
   readonly place?: Place | null;
   readonly module: string;
   readonly function: string;
-  /** Null for an action of Ash: `module` is its resource, `function` its name, and `argumentsText` the whole call. */
+  /** `null` for an Ash action. Then `module` is the resource, `function` is the action, and `argumentsText` is the whole call. */
   readonly arity: number | null;
-  /** Set for a request or an event, which is named after its action. `ownWrites` counts the writes that no call's event has. */
+  /** Set for an HTTP request or a LiveView event, whose `function` is its action. `ownWrites` counts its writes outside any logged call. */
   readonly request?: { readonly id: string; readonly ownWrites: number };
   /** The arguments of `Netsplit.Request.run/4`. A request's `argumentsText` has only its parameters and assigns. */
   readonly requestText?: string | null;
   /** `POST /tickets/:id`, for a `Plug.Router`, whose routes all share one function. */
   readonly route?: string | null;
-  /** The LiveView of this event makes its writing call in a branch. */
+  /** Whether the LiveView's event handler makes its writing call inside a conditional branch. */
   readonly isConditional?: boolean;
   /** The id of the request that has a transaction around this call. */
   readonly enclosedBy?: string | null;
-  /** The library that made the call, as it calls a callback. */
+  /** The library that invoked this function as a callback. */
   readonly caller?: string | null;
-  /** The reason of an `{:error, reason}` result. Without a write also `false`, `raised`, or `no write` for a repeat of the last writing function. */
+  /**
+   * Why the call was rejected: the reason in `{:error, reason}`. If it wrote nothing, this can also be `false`, `raised`, or `no write`
+   * when it repeats the last writing function.
+   */
   readonly refusal?: string | null;
-  /** A getter or a validation would have ended like this too, so it is a refusal only if the function can write. */
+  /** Whether a getter or validator could give the same result. If so, `refusal` counts only if the function can write. */
   readonly mayBeReader?: boolean;
-  /** The call is a worker's `perform/1`, and its job has another attempt or not. */
+  /** Set for a worker's `perform/1`: `retried` if the job has attempts left, otherwise `last`. */
   readonly job?: 'retried' | 'last' | null;
-  /** The first statements that it ran, whether each changed a row, and in which tables. */
+  /** The call's SQL statements, with whether each changed rows and in which tables. May be truncated: `statementCount` is the total. */
   readonly statements: readonly {
     readonly id: number;
     readonly wrote: boolean;
     readonly tables?: readonly string[] | null;
-    /** In a request: the call that ran it, if one did. */
+    /** Within a request, identifies the application call that ran the statement, if any. */
     readonly call?: number | null;
   }[];
   readonly statementCount: number;
-  /** What happened between its statements, in order. */
+  /** The call's transaction boundaries and external effects, in order. */
   readonly timeline?: readonly Moment[];
-  /** How many of all its statements changed rows, and in which tables. */
+  /** The total number of statements that changed rows. `tables` lists the changed tables. */
   readonly writes: number;
   readonly tables: readonly string[];
   /** The public functions that were running when a row changed: `Shop.buy`. */
   readonly writers: readonly string[];
-  /** If it is set, some of the following fields are missing. */
+  /** Why the call cannot be replayed. If set, some of the fields below are missing. */
   readonly skipped?: SkipReason;
   readonly arguments: string;
   readonly argumentsText?: string | null;
-  /** Lines of Elixir that fill the process dictionary as the caller had it. */
+  /** Elixir source that restores the caller's process dictionary. */
   readonly dictionaryText?: string;
-  /** Names the files `….answers` and `….stubs`, which exist if a mock answered the call. */
+  /** The base name of the `.answers` and `.stubs` files, which exist if the call used a mock. */
   readonly answers?: string;
-  /** In a get-or-create of a plug or the like: the call before this one, and the result that led to the write. They are replayed together. */
+  /**
+   * For a get-or-create in a plug or similar: the preceding lookup, and its result that led to this write. Both calls are replayed
+   * together.
+   */
   readonly check?: {
     readonly name: string;
     readonly arity: number;
@@ -103,7 +112,7 @@ export class Recording {
     return path.join(this.directory, 'code');
   }
 
-  /** Packed content becomes a file when its path is first asked for. */
+  /** Returns the path of a data file, extracting it from the pack on first use. */
   file(name: string): string {
     const file = path.join(this.directory, 'data', name);
     const packed = !existsSync(file) && this.#pack.read(name);
@@ -119,7 +128,7 @@ export class Recording {
     return this.#pack.read(name) ?? readFileSync(this.file(name));
   }
 
-  /** Adds a file, named by its content as the agent's are, and returns the name. */
+  /** Stores a data file under its MD5, as the agent does, and returns that name. */
   store(content: Buffer): string {
     const name = createHash('md5').update(content).digest('hex');
     writeFileSync(this.file(name), content);

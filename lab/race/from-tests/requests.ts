@@ -1,4 +1,4 @@
-/** Decides which recorded requests are raced. For the others, the call that they make shows the same and is cheaper. */
+/** Decides which recorded web requests to race. For the rest, racing the application call inside is equivalent and cheaper. */
 import { tableName } from './derived/rows';
 import { accessOf, functionOf, skipReason } from './pairs';
 import type { CallEvent, RecordedEvent } from './recording';
@@ -8,23 +8,26 @@ type Events = () => AsyncIterable<RecordedEvent> | Iterable<RecordedEvent>;
 /** Views of a recording. A request is paired only with requests: a bare context call would skip the checks and locks of its controller. */
 export type Chosen = Readonly<Record<'all' | 'calls' | 'requests', () => AsyncIterable<RecordedEvent>>>;
 
-/** What a writing request does to which tables. */
+/** The tables that a writing request reads and writes. */
 interface Footprint {
   readonly action: string;
   readonly isEvent: boolean;
   readonly writes: readonly string[];
   readonly reads: readonly string[];
-  /** The tables that it reads before its last write, outside the call that makes that write. */
+  /** The tables that the request reads before its last write, outside the call that makes that write. */
   readonly checks: readonly string[];
-  /** No one call makes all its writes, or the web layer puts a transaction or a condition around that call. */
+  /**
+   * Whether the request is more than one writing call: no single call makes all its writes, or the web layer wraps the call in a
+   * transaction or a condition.
+   */
   readonly exceedsCall: boolean;
 }
 
-/** `tables` are those of the database. Anything else that is read, such as a view, may show any of them. */
+/** `tables` are the database's tables. A read of any other relation, such as a view, is assumed to depend on all of them. */
 export async function chooseRequests(events: Events, tables: readonly string[]): Promise<Chosen> {
   const statements = new Map<number, readonly string[]>();
   const footprints = new Map<string, Footprint>();
-  /** For each request with a transaction, the writes of the calls in it. */
+  /** By id of each request that opens a transaction: the number of writes by the calls inside it. */
   const enclosed = new Map<string, number>();
   const footprintOf = (event: CallEvent) => footprint(event, statements, enclosed.has(event.request?.id ?? ''));
   const replayable = new Set<string>();
@@ -49,7 +52,8 @@ export async function chooseRequests(events: Events, tables: readonly string[]):
   async function* view(wanted: (event: CallEvent) => boolean): AsyncGenerator<RecordedEvent> {
     for await (const event of events()) {
       if (event.type !== 'call') yield event;
-      // Without the transaction and the locks of its request, a call would fail where production cannot.
+      // Drop a call inside a replayable request's transaction: without that transaction and its locks, it would fail in ways that
+      // production cannot.
       else if (!wanted(event) || replayable.has(event.enclosedBy ?? '')) continue;
       else if (!event.request) yield event;
       else if (event.writes > 0 ? raced.has(JSON.stringify(footprintOf(event))) : actions.has(functionOf(event))) {
@@ -62,8 +66,8 @@ export async function chooseRequests(events: Events, tables: readonly string[]):
 }
 
 /**
- * Whether `writer` changes what `checker` has checked, and depends on what that writes. Without the second half, the outcome is that of running
- * `checker` first. So to look up the logged-in user does not by itself make a request worth racing.
+ * Whether `writer` writes a table that `checker` checked, and also reads one that `checker` writes. Without this cycle, the outcome equals
+ * running `checker` first. So looking up the logged-in user does not by itself make a request worth racing.
  */
 function outdates(writer: Footprint, checker: Footprint): boolean {
   return checker.checks.some((table) => writer.writes.includes(table)) && checker.writes.some((table) => writer.reads.includes(table));
@@ -74,7 +78,7 @@ function footprint(event: CallEvent, tablesOf: ReadonlyMap<number, readonly stri
   const writing = statements.filter(({ wrote }) => wrote);
   const last = writing.at(-1);
   const before = statements.slice(0, last && statements.indexOf(last)).filter(({ call }) => !call || call !== last?.call);
-  // The replay loads the structs among the assigns, as a plug would.
+  // Structs in the assigns count as reads: the replay reloads them, as a plug would.
   const read = (some: typeof statements) =>
     [...new Set([...loads.map(tableName), ...some.flatMap(({ id, wrote }) => (wrote ? [] : (tablesOf.get(id) ?? [])))])].sort();
   return {

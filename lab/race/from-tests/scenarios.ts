@@ -1,4 +1,4 @@
-/** Turns the chosen pairs of calls into scenarios, and says what they leave out. */
+/** Turns the chosen pairs of calls into scenarios, with notes on what they do not cover. */
 import { counted } from '../../../core/text/words';
 import type { Snapshot } from '../../database/database';
 import type { Place } from '../../history/place';
@@ -11,12 +11,12 @@ import type { CallEvent } from './recording';
 import { type FakeFunction, readAnswered, stubsSource } from './stubs';
 import { clock, hasTimes, relativeTimes } from './times';
 
-/** What the agent knows after the last test. */
+/** The agent's report after the last test. */
 export interface Finished {
   readonly functions: readonly PublicFunction[];
-  /** Those that are in no logged call. */
+  /** The writes that happened outside any logged call. */
   readonly writes: readonly (Omit<WriteGroup, 'place'> & { readonly place?: Place | null })[];
-  /** Of the application's schemas. */
+  /** The tables of the application's Ecto schemas. */
   readonly tables: readonly string[];
   /** The functions that only tests call, and the workers whose jobs do not overlap. */
   readonly callers?: Readonly<Record<'uncalled' | 'alone', readonly string[]>>;
@@ -24,11 +24,11 @@ export interface Finished {
 }
 
 export interface Context extends Finished {
-  /** The modules that could not be wrapped. */
+  /** The modules that could not be instrumented for recording. */
   readonly unrecorded: readonly string[];
   readonly crashes?: CrashSelection;
   readonly derived?: Derived;
-  /** The times in its source are still marked. */
+  /** Returns the state before the call. Its source still contains time markers: see `times.ts`. */
   stateOf(call: CallEvent, rows?: Snapshot): RecordedState;
   /** Whether the rows before the call have this string in a column that holds no times. */
   isText(call: CallEvent, text: string): boolean;
@@ -45,7 +45,7 @@ export function planOf(selection: Selection, context: Context): Plan {
   const writers = listed(functions.filter(({ name, writes }) => writes || seen.has(name)));
   const arities = new Map(writers.map(({ name }) => [name.replace(/\/\d+$/, ''), name]));
 
-  /** Both calls start from the rows of the first, so its time counts for both. */
+  /** Makes times relative to when `first` was recorded, since both calls start from its snapshot. */
   const relative = (source: string, first: CallEvent) => relativeTimes(source, first.time, (text) => isText(first, text));
 
   const setupOf = (a: CallEvent, b: CallEvent, snapshot?: Snapshot): RecordedState => {
@@ -95,7 +95,7 @@ export function planOf(selection: Selection, context: Context): Plan {
     ...(kind === 'sibling' || kind === 'copy' || kind === 'rival' || kind === 'limit'
       ? { derived: kind }
       : { requiresWrite: kind !== 'self' || !!b.request }),
-    // A call that its test refused writes here, or the scenario is skipped.
+    // Include `b` even if it was rejected in its test: it either writes here, or the scenario is skipped.
     functions: [...new Set([...a.writers, ...b.writers, functionOf(b)])].map(
       (name) => arities.get(name) ?? (name === functionOf(b) ? nameOf(b) : name),
     ),

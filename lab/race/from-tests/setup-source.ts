@@ -1,4 +1,4 @@
-/** Reads recorded rows, and writes them as the setup of a race file. It names the columns, so that it still works after a fix adds one. */
+/** Turns recorded rows into the setup of a race file. The INSERTs list their columns, so that they still work after a fix adds one. */
 import type { Columns, Snapshot } from '../../database/database';
 import type { Contents } from '../../database/postgres/sql';
 import type { FileContents } from '../../database/sqlite/sql';
@@ -19,7 +19,7 @@ export function setupSource(snapshot: Snapshot, initial: Snapshot, columns: ByRe
   return [...queries, ...settings].join('\n\n') || ':ok';
 }
 
-/** Whether `text` occurs in a column that holds no times, and so is not moved. */
+/** Whether `text` is the value of a column that is not of a time type, and so is not shifted on replay. */
 export function isStoredAsText(text: string, snapshot: Snapshot, columns: ByRepo): boolean {
   return Object.entries(snapshot).some(([repo, json]) => {
     const [contents, known] = [parse(json), columns[repo] ?? {}];
@@ -40,7 +40,7 @@ export function recordedRows(snapshot: Snapshot, columns: ByRepo) {
   });
 }
 
-/** A row of a snapshot with other values, which are in the order and the form of `recordedRows`. */
+/** Returns a serialized snapshot row with its values replaced. `values` has the order and format that `recordedRows` returns. */
 export function withValues(
   row: string,
   values: readonly (string | null)[],

@@ -6,14 +6,14 @@ import { heredoc } from './times';
 
 const time = /^\d{4}-\d\d-\d\d(?:[T ]\d\d:\d\d:\d\d(?:\.\d{1,6})?Z?)?$/;
 
-/** SQLite keeps times as text. In a column that no schema describes, the value alone tells. */
+/** SQLite stores times as text. If no Ecto schema gives the column's type, only the value's format decides. */
 const isTime = (text: string, type: string) => time.test(text) && /^$|date/.test(type);
 
 function columnsOf(table: string, contents: FileContents, columns: Columns) {
   return (contents.columns[table] ?? []).map((name) => ({ name, type: columns[table]?.find((known) => known?.name === name)?.type ?? '' }));
 }
 
-/** Whether `text` occurs where it is not moved as a time. */
+/** Whether `text` is stored as a value that is not treated as a time, and so is not shifted on replay. */
 export function isTextInSqlite(text: string, contents: FileContents, columns: Columns): boolean {
   const sql = literal(text);
   return Object.entries(contents.tables).some(([table, rows]) => {
@@ -55,10 +55,13 @@ export function sqliteRowWith(
   return literals.join(',');
 }
 
-/** One transaction, at whose end the foreign keys are checked. The rows include what triggers wrote, so those do not fire. */
+/**
+ * Returns Elixir source that restores the rows in one transaction, with foreign keys deferred. Triggers are dropped meanwhile, because the
+ * rows already include their writes.
+ */
 export function sqliteSetup(repo: string, recorded: FileContents, initial: FileContents, columns: Columns): readonly string[] {
   const ownTables = ({ tables, versionsTables }: FileContents) => Object.entries(tables).filter(([name]) => !versionsTables.includes(name));
-  // The migrations write their rows again in each run, but with other UUIDs.
+  // Keep the rows that migrations seed only if they are unchanged and have no UUIDs, which differ in each run.
   const keepsSeeds = ownTables(initial).every(([table, rows]) => {
     const present = new Set(recorded.tables[table]);
     return rows.every((row) => present.has(row) && !literalsOf(row).some((value) => /-[\da-f]{4}-[\da-f]{12}/.test(textOf(value) ?? '')));
@@ -68,7 +71,7 @@ export function sqliteSetup(repo: string, recorded: FileContents, initial: FileC
     const rows = all.filter((row) => !kept.has(row));
     return rows.length > 0 ? [insertOf(table, rows, recorded, columns)] : [];
   });
-  // The recorded rows include those that the application writes when it starts.
+  // Clear the tables first: the recorded rows already include those that the application writes at startup.
   const replaced = [...new Map([...ownTables(initial), ...ownTables(recorded)]).keys()].filter(
     (table) => !(keepsSeeds && initial.tables[table]),
   );
@@ -105,12 +108,15 @@ function insertOf(table: string, rows: readonly string[], contents: FileContents
         .map((value, index) => sourceOf(value, columns[index]?.type ?? ''))
         .join(', ')})`,
   );
-  // A fix may add a unique index. A virtual table has none, and refuses the clause.
+  // Ignore conflicts, because a fix may add a unique index. Virtual tables have no such index and reject `ON CONFLICT`.
   const ending = Object.hasOwn(contents.virtual, table) ? '' : '\nON CONFLICT DO NOTHING';
   return `INSERT INTO ${identifier(table)} (${columns.map(({ name }) => identifier(name)).join(', ')}) VALUES\n${values.join(',\n')}${ending}`;
 }
 
-/** On one line and without three quotes in a row, so that it can stand in a heredoc. SQLite's strings have no escapes, but JSON's do. */
+/**
+ * Returns SQL for a value that is safe inside an Elixir heredoc: one line, and no triple quotes. SQLite strings have no escapes, so such
+ * text goes through JSON.
+ */
 function sourceOf(value: string, type: string): string {
   const text = stringOf(value);
   if (text === undefined) return value.replace(/X'[\dA-F]*'/, (hex) => hex.toLowerCase());

@@ -1,8 +1,11 @@
-/** Writes what mocks and fakes answered in a test as the stubs of a race file. They match no more of a call than it takes to tell its answers apart. */
+/**
+ * Turns the recorded responses of mocks and fakes into stubs for a race file. A stub matches on arguments only as far as needed to choose a
+ * response.
+ */
 import { existsSync, readFileSync } from 'node:fs';
 import { effectTable } from '../../history/effects';
 
-/** One answer, as `Netsplit.Record.Answers` writes it. All strings are Elixir source. */
+/** One response of a mock, as `Netsplit.Record.Answers` logs it. All strings are Elixir source. */
 export interface Answered {
   /** The mock, or the name of the `Req.Test` stub. */
   readonly owner: string | null;
@@ -10,9 +13,9 @@ export interface Answered {
   /** Defines a mock that is not compiled with the project. */
   readonly definition?: string | null;
   readonly isFake?: boolean;
-  /** The fields of a connection that name the route. */
+  /** For an HTTP stub: the `conn` fields that identify the route. */
   readonly request?: string;
-  /** A pattern for each argument that has a short one. Of a request: its path and its query. */
+  /** A pattern for each argument, or `null` if there is no short one. For an HTTP request: the path and the query string. */
   readonly arguments: readonly (string | null)[];
   readonly answer: string | null;
 }
@@ -24,11 +27,11 @@ export interface FakeFunction {
   readonly arity: number;
   /** The keyword list for `Netsplit.Fake.stub/4`. */
   readonly options: string | null;
-  /** A success that it answered in some test. */
+  /** A successful result that the function returned in some test. */
   readonly usual: string | null;
-  /** The function itself, unless a test file defines it. */
+  /** A capture of the function, or `null` if it is defined in a test file. */
   readonly capture: string | null;
-  /** False if it only computes its answer. */
+  /** Whether recorded results are replayed. False for a function that only computes its result. */
   readonly isReplayed: boolean;
 }
 
@@ -37,7 +40,10 @@ export function readAnswered(file: string): readonly Answered[] {
   return lines.filter((line) => line !== '').map((line) => JSON.parse(line));
 }
 
-/** Undefined if an answer cannot be written down. `effects` are the tables of those that the failure had. */
+/**
+ * Returns the stubs as Elixir source, or `undefined` if a response has no source form. `effects` includes the pseudo-tables of the failing
+ * run's external effects.
+ */
 export function stubsSource(
   a: readonly Answered[],
   b: readonly Answered[],
@@ -64,7 +70,7 @@ function functionOf(clauses: readonly string[]): string {
   return clauses.length === 1 && !only.includes('\n') ? `fn ${only} end` : `fn\n${indented(clauses.join('\n'))}\nend`;
 }
 
-/** An interleaving may reach a function that the calls did not reach in their test, such as a refund. */
+/** Also stubs functions of a fake that the calls did not reach in their test, such as a refund, because an interleaving may reach them. */
 function fakeStubs(
   a: readonly Answered[],
   b: readonly Answered[],
@@ -99,7 +105,9 @@ function grouped(items: readonly Answered[], keyOf: (item: Answered) => string):
 const indented = (text: string): string => text.replace(/^(?=.)/gm, '  ');
 const agree = (group: readonly Answered[]): boolean => group.every(({ answer }) => answer === group[0]?.answer);
 
-/** The last clause takes any arguments. `firsts` are the answers of call a. */
+/**
+ * Builds a stub's clauses for one function or route. The last clause matches any arguments. `firsts` are the responses that call `a` got.
+ */
 function clausesOf(route: Group, firsts: readonly Answered[]): readonly string[] {
   const [first] = route;
   const clause = (body: string, index = -1, pattern: string | null = null) => {

@@ -1,20 +1,23 @@
 /**
- * Writes recorded times relative to the recording, so that a race file still works when they have passed. Rows and arguments use the same expressions.
- *
- * In source that has not been through `relativeTimes`, a time is `\0KIND TEXT\0`. Neither SQL nor inspected terms hold that character.
+ * Rewrites recorded times as offsets from the current time, so that a race file does not expire. Rows and arguments use the same
+ * expressions.
+ * Until `relativeTimes` replaces it, a time in source is a marker, `\0KIND TEXT\0`. Neither SQL nor inspected terms contain NUL.
  */
 import { elixirString } from '../../../core/text/elixir';
 
-/** `utc`, `naive` and `date` are Elixir's structs, `zone:NAME` is a DateTime in that zone, `text` a string, and `stored` a string in a column of times. */
+/**
+ * Matches a time marker. The kinds `utc`, `naive` and `date` are Elixir structs, `zone:NAME` is a DateTime in that zone, `text` is a
+ * string, and `stored` is a string in a time column.
+ */
 const marked = /\0(\S+) ([^\0]+)\0/g;
 const time = /(\d{4}-\d\d-\d\d)(?:([T ])(\d\d:\d\d)(:\d\d)?(?:\.(\d{1,6}))?(Z|[+-]\d\d(?::\d\d)?)?)?/;
 const day = 86_400;
 
-/** The first lines of a setup, if the file has a time. */
+/** Defines `now` at the start of the setup, in race files that contain times. */
 export const clock = `# Times are relative to this moment, as they were to the recording.
 now = DateTime.truncate(DateTime.utc_now(), :second)`;
 
-/** Such as the epoch and 9999-12-31, which stand for "always" and "never". */
+/** Whether a time is a sentinel for "always" or "never", such as the epoch or 9999-12-31, which must not be shifted. */
 const isFixed = (text: string) => text < '1971' || text > '9000';
 
 export const hasTimes = (source: string | null | undefined): boolean => source?.includes('\0') ?? false;
@@ -29,7 +32,10 @@ export function heredoc(sql: string): string {
   return `"""\n${sql.replace(/\\|#(?=\{)/g, '\\$&').replace(marked, '#{$&}')}\n"""`;
 }
 
-/** `recordedAt` is in milliseconds. A string stays as it is if `isText`, as when a text column holds it. */
+/**
+ * Replaces time markers with Elixir expressions relative to `now`. `recordedAt` is in epoch milliseconds. A string is left unchanged if
+ * `isText` returns true, as when a text column holds it.
+ */
 export function relativeTimes(source: string, recordedAt: number, isText: (text: string) => boolean): string {
   return source.replace(marked, (_, kind: string, text: string) => {
     const [, date = '', separator, minutes, seconds, fraction, offset] = time.exec(text) ?? [];
@@ -54,7 +60,7 @@ function dateOf(ms: number, recordedAt: number): string {
 function dateTimeOf(text: string, recordedAt: number): string {
   const [, date, , minutes, seconds = ':00', fraction = '', offset = 'Z'] = time.exec(text) ?? [];
   const ms = Date.parse(`${date}T${minutes}${seconds}${offset.length === 3 ? `${offset}:00` : offset}`);
-  // A full or half hour was chosen rather than read from a clock, as for a booking or the start of a day. It keeps its time of day.
+  // Keep the time of day of an exact hour or half hour: it was probably chosen, as for a booking, rather than read from a clock.
   if (ms % 1_800_000 === 0 && Number(fraction) === 0)
     return `DateTime.new!(${dateOf(ms, recordedAt)}, ~T[${new Date(ms).toISOString().slice(11, 19)}${fraction && `.${fraction}`}])`;
   // `now` is rounded down and the recording up, so that nothing past moves into the future.
@@ -62,7 +68,7 @@ function dateTimeOf(text: string, recordedAt: number): string {
   return fraction === '' ? moved : `%{${moved} | microsecond: {${Number(fraction.padEnd(6, '0'))}, ${fraction.length}}}`;
 }
 
-/** `7 * 86_400 - 2` */
+/** Formats seconds as an Elixir expression, such as `7 * 86_400 - 2`. */
 function durationOf(seconds: number): string {
   const days = Math.round(seconds / day);
   const rest = seconds - days * day;

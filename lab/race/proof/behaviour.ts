@@ -10,8 +10,8 @@ import type { Scenario } from '../scenario';
 import { Trials } from '../trials';
 
 /**
- * Runs each call alone, and both one after the other. Before an edit it takes two `rounds` to tell which values differ anyway.
- * An idle run makes no call, so it shows the state that the setup leaves.
+ * Runs each call alone, and both in sequence. Before an edit, two `rounds` are needed to detect nondeterministic values. `withIdleRun` adds
+ * a run with no calls, which shows the state after the setup.
  */
 export async function runInTurn(
   runner: Runner,
@@ -22,7 +22,7 @@ export async function runInTurn(
 ): Promise<History> {
   const { a, b, crashes, nodes, optional } = scenario;
   const isOneCall = JSON.stringify(a) === JSON.stringify(b);
-  // The cure of a crash may be that a second run does less.
+  // For a crash, run the call only once: a valid fix may make a second run do less.
   const orders = crashes === 'only' ? (['a'] as const) : isOneCall ? (['a', 'ab'] as const) : (['a', 'b', 'ab', 'ba'] as const);
   const limits = { ...defaultLimits, ...scenario.limits };
   const trials = new Trials(scenario, await runner.stage(scenario, limits), limits, beforeRun);
@@ -33,7 +33,10 @@ export async function runInTurn(
   return trials.history;
 }
 
-/** The first difference, as a sentence. `hasFixedRows`: each run starts from the same rows, with the same times. */
+/**
+ * Describes the first difference from the behaviour `before`, if any. `hasFixedRows` means that every run starts from identical rows,
+ * including timestamps.
+ */
 export function changeOfBehaviour(before: History, after: readonly Run[], hasFixedRows: boolean): string | undefined {
   const outcomes = outcomesOf(before);
   const hide = createHider([...before.runs, ...after]);
@@ -52,7 +55,7 @@ export function changeOfBehaviour(before: History, after: readonly Run[], hasFix
       return `${subject} differently: ${line ?? `call ${side}: ${got}; before: ${wanted}`}.`;
     }
     if (!hasFixedRows || run.order?.length !== 1) continue;
-    // Times are masked, so an `updated_at` that stays as it was has passed for the same.
+    // The comparison above masks times, so it misses a column such as `updated_at` that is no longer written.
     const [now, ...former] = [run, ...earlier].map((each) => writtenColumns(each, before));
     const lost = former[0]?.find((column) => former.every((columns) => columns.includes(column)) && !now?.includes(column));
     if (lost) return `${subject} differently: it no longer writes ${lost}.`;

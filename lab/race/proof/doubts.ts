@@ -1,13 +1,13 @@
-/** What keeps an edit from being proven although its races pass, and the caveat for slow work in its transaction. */
+/** Reasons to withhold a candidate whose races pass, and the caveat about slow work inside its new transaction. */
 import type { Doubt, Enclosure, NamedPlace } from './edit';
 
 const named = ({ name, path, line }: NamedPlace): string => `\`${name}\` at ${path}:${line}`;
 
-/** `covered` are the ids of the probes that ran on the nodes. */
+/** Returns the first reason not to apply the candidate, if any. `covered` are the ids of the coverage probes that ran on the nodes. */
 export function doubtOf({ probes, aborting, undoing, harm }: Enclosure, covered: ReadonlySet<string>): Doubt | undefined {
   if (harm) return harm;
   const [handled] = aborting;
-  // Coverage cannot settle this: a failed validation takes the same branch, and aborts nothing.
+  // Coverage cannot prove this branch safe: a failed validation takes it too, without aborting the transaction.
   if (handled) {
     const reason = `the code goes on after a failure of ${named(handled)}, which would now abort the whole transaction.`;
     return { because: 'handled-failure', path: handled.path, line: handled.line, reason };

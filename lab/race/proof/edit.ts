@@ -1,4 +1,4 @@
-/** An edit that may fix a finding, and what trying it showed. Types only. */
+/** Types for candidate edits and for the results of trying them. */
 import type { Place } from '../../history/place';
 
 export interface EditedFile {
@@ -11,12 +11,12 @@ export interface EditedFile {
 
 export interface Edit {
   readonly title: string;
-  /** Sentences for whoever applies it. */
+  /** Warnings for the person who applies the edit, as sentences. */
   readonly caveats: readonly string[];
-  /** How it can break a single call, as a sentence in lower case. Such an edit is shown, and never applied. */
+  /** How the edit can break a call even without concurrency, as a sentence in lower case. Such an edit is shown but never applied. */
   readonly harm?: string | undefined;
   readonly files: readonly EditedFile[];
-  /** It is tried next if this edit makes calls deadlock. */
+  /** A fallback to try next if this edit makes the calls deadlock. */
   readonly afterDeadlock?: Edit;
 }
 
@@ -26,23 +26,23 @@ export interface Rejected {
   readonly reason: string;
 }
 
-/** A call, at its line in the user's file. */
+/** A function call and its location in the user's source. */
 export interface NamedPlace extends Place {
   readonly name: string;
 }
 
 /** The code that an edit puts into a transaction. */
 export interface Enclosure {
-  /** By path: the edited project's texts with a probe around each call that may write or wait. The lab runs these. */
+  /** The edited sources that the lab runs, by path, with a coverage probe around each call that may write or block. */
   readonly texts: ReadonlyMap<string, string>;
   readonly probes: readonly (NamedPlace & { readonly id: string })[];
-  /** The writes after whose failure the code goes on. */
+  /** Writes whose failure the code handles, but which would now abort the transaction. */
   readonly aborting: readonly NamedPlace[];
-  /** What may raise, throw or exit after a write. */
+  /** Calls that may raise, throw or exit after a write, which would now be rolled back. */
   readonly undoing: readonly NamedPlace[];
   /** The edit's own `harm`, at the place of its finding. */
   readonly harm?: Doubt;
-  /** The waits, and the loops that write. */
+  /** Waits and writing loops, which may exceed the transaction's timeout. */
   readonly slow: readonly NamedPlace[];
 }
 
@@ -51,12 +51,15 @@ export interface Doubt extends Place, Pick<Rejected, 'reason'> {
   readonly because: 'not-run' | 'handled-failure' | 'harm' | 'test';
 }
 
-/** Reports show it, and `--fix` leaves it. It is also among the edits that were `tried`. */
+/** A candidate that reports show but `--fix` does not apply. It is also listed in `tried`. */
 export interface Withheld extends Doubt {
   readonly edit: Edit;
 }
 
-/** `proof` says what was run. Proven edits apply in the order of their `turn`, from 0, each to the text that the earlier ones leave. */
+/**
+ * The result of trying to fix one finding. `proof` describes the checks that ran. Apply proven edits in order of `turn`, from 0: each
+ * builds on the earlier ones.
+ */
 export type Fix = { readonly tried: readonly Rejected[] } & (
   | { readonly status: 'proven'; readonly edit: Edit; readonly proof: string; readonly turn: number }
   /** `by` is the index of the finding whose edit fixes this one too, on top of the earlier edits. */

@@ -1,11 +1,13 @@
-/** Drops the edits that later ones make needless. Each edit builds on the text of those before it, so the rest is built and proven again. */
+/**
+ * Drops edits that later ones make redundant. Each edit builds on the earlier ones, so the remaining edits are generated and proven again.
+ */
 import type { Stop } from '../../stop';
 import type { Fix } from './edit';
 
-/** One pass over the findings, which are named by their indexes. */
+/** The result of one pass over the findings, which are identified by index. */
 export interface Round {
   readonly fixes: readonly Fix[];
-  /** The findings with an edit of their own, whose code later edits have changed again. */
+  /** The findings that have their own fix, but whose code also runs through later edits, which may make that fix redundant. */
   readonly overtaken: readonly number[];
   readonly stop?: Stop;
 }
@@ -13,8 +15,8 @@ export interface Round {
 const editsOf = ({ fixes }: Round): number => fixes.filter(({ status }) => status === 'proven').length;
 
 /**
- * A second round puts the overtaken findings last. It counts if it fixes all that the first does, with fewer edits.
- * It costs as much as the first, so it runs only if `maySave` finds an edit needless in that order.
+ * Runs a second round with the `overtaken` findings last, and uses it if it fixes the same findings with fewer edits. It costs as much as
+ * the first round, so it runs only if the cheaper `maySave` finds a redundant edit in that order.
  */
 export async function withFewestEdits(
   order: readonly number[],
@@ -29,7 +31,7 @@ export async function withFewestEdits(
   const saves = await maySave(edited, first);
   if (!saves) return first;
   const second = saves === true ? await run([...edited, ...withStatus('cured'), ...withStatus('unproven')]) : { ...first, stop: saves };
-  // The proofs of the first round are complete, so only the user's wish to stop still matters.
+  // The first round's proofs are complete, so return them, and report the stop only if the user interrupted.
   if (second.stop) return second.stop.why === 'interrupted' ? { fixes, stop: second.stop } : first;
   const losesFix = second.fixes.some(({ status }, index) => status === 'unproven' && fixes[index]?.status !== 'unproven');
   return !losesFix && editsOf(second) < editsOf(first) ? second : first;

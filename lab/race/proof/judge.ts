@@ -25,11 +25,14 @@ interface Occurrence {
 /** A finding of a race. */
 export interface RaceTarget extends ProofTarget {
   readonly occurrences: readonly Occurrence[];
-  /** The best first. `texts` are those that earlier edits have left, by path. `areSeenEdited`: the failures have their lines. */
+  /**
+   * Returns candidate edits, best first. `texts` are the sources after earlier edits, by path. `areSeenEdited` means that the failures'
+   * line numbers refer to `texts`.
+   */
   editsFor(failures: readonly RaceFailure[], texts: ReadonlyMap<string, string>, areSeenEdited?: boolean): Promise<readonly Edit[]>;
 }
 
-/** The run without any edit. */
+/** The completed race run on the unedited code. */
 export interface Finished {
   readonly lanes: Lanes<Runner>;
   readonly results: readonly ScenarioResult[];
@@ -40,7 +43,7 @@ interface Examined extends Pick<Sighting, 'mishaps' | 'refused'> {
   readonly result: ScenarioResult;
 }
 
-/** The edit removes the cause of a failure, and the scenario then fails for another. */
+/** Thrown when the edit removes one cause of failure and the scenario then fails for a different one. */
 class Uncovered extends Rejection {
   constructor(
     message: string,
@@ -53,7 +56,7 @@ class Uncovered extends Rejection {
 const isJudged = ({ status }: ScenarioResult) => status === 'passed' || status === 'failed';
 const sourcesOf = ({ occurrences }: RaceTarget) => [...new Set(occurrences.map(({ source }) => source))];
 
-/** Source text may call anything. */
+/** Whether the call can reach the edited code. A call given as source text is assumed to. */
 const runsEdit = (call: Call, reach: Reach): boolean =>
   call.kind === 'source' || reach.runs(`${call.module}.${call.function}`) || (call.after !== undefined && reach.runs(call.after));
 
@@ -63,16 +66,16 @@ const changesAmount = ({ evidence }: RaceFailure): boolean =>
   );
 
 export class RaceJudge implements Judge<RaceTarget> {
-  /** By scenario: its calls without an overlap and without any edit, or why they could not run so. */
+  /** Each scenario's serial runs on the unedited code, or the error message if they failed. */
   readonly #behaviour = new Map<Scenario, History | string>();
-  /** With the accepted edits. */
+  /** Each scenario's latest result with the accepted edits applied. */
   readonly #accepted = new Map<Scenario, Examined>();
-  /** With the edit that is being tried. */
+  /** The results with the current candidate applied as well. */
   #pending = new Map<Scenario, Examined>();
-  /** By the code's digest and the scenario's id. Findings with one cause try the same edits. */
+  /** Caches results by code digest and scenario id, because findings with a common cause try the same edits. */
   readonly #judged = new Map<string, Examined>();
 
-  /** `deadline` is a time of `performance.now()`. */
+  /** `deadline` is a `performance.now()` timestamp. */
   constructor(
     private readonly finished: Finished,
     private readonly bench: Pick<Workbench, 'digest'>,
@@ -136,7 +139,7 @@ export class RaceJudge implements Judge<RaceTarget> {
     await this.finished.lanes.map(others, async (source, runner) => {
       const { scenario } = source;
       let now = await this.#examine(source, runner);
-      // A scenario may be skipped for a reason that passes, such as its time limit.
+      // Retry once: the scenario may have been skipped for a transient reason, such as its time limit.
       if (!isJudged(now.result) && isJudged(source)) now = await this.#examine(source, runner);
       const objection = worsening(this.#accepted.get(scenario), now);
       if (objection) throw new Rejection(`in another scenario, ${scenario.name}, ${objection}`);
@@ -158,7 +161,7 @@ export class RaceJudge implements Judge<RaceTarget> {
   }
 
   liesWithin(target: RaceTarget, reaches: readonly Reach[]): boolean {
-    // The call graph errs on the side of reaching, above all through schemas.
+    // The call graph over-approximates, especially through schemas, so consider only edits to files on the failures' stacks.
     const calls = target.occurrences.flatMap(({ failure }) => failure.evidence?.calls ?? []);
     const files = new Set(calls.flatMap(({ steps }) => steps.flatMap(({ stack }) => stack.map(({ path }) => path))));
     const near = reaches.filter(({ paths }) => paths.some((path) => files.has(path)));
@@ -175,7 +178,10 @@ export class RaceJudge implements Judge<RaceTarget> {
     );
   }
 
-  /** Why a scenario of the finding does not count as fixed. Only a failure that it had besides may remain, not even new information. */
+  /**
+   * Returns why one of the finding's scenarios does not count as fixed. Only its unrelated earlier failures may remain: even a new `info`
+   * failure rejects the edit.
+   */
   #objection({ occurrences }: RaceTarget, source: ScenarioResult, known: ReadonlyMap<Scenario, Examined>): string | undefined {
     const former = this.finished.sightings.of(source.scenario);
     const now = known.get(source.scenario) ?? { result: source, ...former };
@@ -232,10 +238,10 @@ export class RaceJudge implements Judge<RaceTarget> {
     return examined;
   }
 
-  /** At least as thoroughly as before, and with room for the steps that a transaction adds. */
+  /** Reruns a scenario with at least as many context switches as before, and with higher limits for the steps that a transaction adds. */
   async #race({ scenario, switches }: ScenarioResult, runner: Runner): Promise<Examined> {
     const { steps, schedules, scenarioMs } = { ...defaultLimits, ...scenario.limits };
-    // A scenario can fail with half of its schedules run when its time is up, but passes only with all.
+    // Allow more time too: a scenario can fail after only some of its schedules, but must run all of them to pass.
     const limits = { ...scenario.limits, steps: 2 * steps, schedules: 2 * schedules, ...(scenarioMs && { scenarioMs: 4 * scenarioMs }) };
     const run = async (wanted: Scenario): Promise<Examined> => {
       const sightings = new Sightings();
@@ -247,12 +253,15 @@ export class RaceJudge implements Judge<RaceTarget> {
     };
     const wanted = { ...scenario, limits, ...(switches > 1 && { switches: Math.max(switches, scenario.switches ?? 0) }) };
     const examined = await run(wanted);
-    // A recorded call with one durable step is skipped. A written one passes, since that is what a transaction makes of two.
+    // A transaction leaves one durable step. That skips a recorded crash scenario but passes a user-written one, so rerun it as the latter.
     return scenario.crashes === 'only' && examined.result.status === 'skipped' ? run({ ...wanted, optional: false }) : examined;
   }
 }
 
-/** What is worse in a scenario that the edit was not made for. An exception may change its name, as when a deleted row is loaded again. */
+/**
+ * Describes a regression in a scenario that the edit was not made for. A different exception does not count, as when a deleted row is now
+ * reloaded.
+ */
 function worsening(before: Examined | undefined, { result, mishaps }: Examined): string | undefined {
   const hasRun = before !== undefined && isJudged(before.result);
   const harmful = (failures: readonly RaceFailure[]) => failures.filter(({ severity }) => severity !== 'info');

@@ -1,6 +1,6 @@
 /**
- * Tries the edits of each finding in turn, on top of those that are already proven. The cheapest check comes first. It knows no kind of finding:
- * a `Judge` runs the experiments. Start here.
+ * The entry point for proving fixes. Tries each finding's candidates in turn on top of the proven edits, cheapest check first. A `Judge`
+ * runs the checks that depend on the kind of finding.
  */
 import { LabError } from '../../error';
 import { OutOfTime, type Stop, stopOf } from '../../stop';
@@ -14,9 +14,9 @@ import { type Reach, Tests } from './tests';
 import type { Workbench } from './workbench';
 
 export interface ProofTarget {
-  /** Its place, for messages. */
+  /** The finding's location, for messages. */
   readonly name: string;
-  /** `texts` are those that the accepted edits have left. */
+  /** Analyses the code that `edit` wraps in a transaction. `texts` are the sources with the accepted edits applied. */
   enclosureOf?(edit: Edit, texts: ReadonlyMap<string, string>): Promise<Enclosure>;
 }
 
@@ -26,40 +26,40 @@ const nothingEnclosed: Enclosure = { texts: new Map(), probes: [], aborting: [],
 
 const unreadable = (error: unknown): Promise<never> => Promise.reject(new Rejection(`Netsplit cannot tell what it encloses: ${error}`));
 
-/** Its methods return what they ran, as clauses, or throw a `Rejection`. */
+/** Checks candidates for one kind of finding. A check returns phrases for the proof text, or throws a `Rejection`. */
 export interface Judge<Target> {
-  /** Notes how the code behaves without any edit. */
+  /** Records how the unedited code behaves. */
   prepare(targets: readonly Target[]): Promise<void>;
-  /** The best first. `texts` are those that the accepted edits have left. */
+  /** Returns candidate edits, best first. `texts` are the sources with the accepted edits applied. */
   editsFor(target: Target, texts: ReadonlyMap<string, string>): Promise<readonly Edit[]>;
-  /** The first check of an edit that has just been applied: the finding is gone, and its code does what it did. */
+  /** The first check after a candidate is applied: the finding is gone, and the code otherwise behaves as before. */
   cures(target: Target): Promise<readonly string[]>;
-  /** If `cures` rejected an edit for a second cause: that edit together with each of those for the second. */
+  /** If `verifyFix` rejected `edit` because of a second cause, returns `edit` combined with each candidate for that cause. */
   completionsOf?(target: Target, edit: Edit, rejection: Error, texts: ReadonlyMap<string, string>): Promise<readonly Edit[]>;
-  /** The files of the tests that were seen to run such code. The call graph may miss them. */
+  /** Returns the test files that were observed to run the edited code, which the call graph may miss. */
   testsThrough(reach: Reach): readonly string[];
-  /** Nothing else that the edit can affect gets worse. */
+  /** Checks that nothing else that the edit can affect gets worse. */
   sparesOthers(reach: Reach): Promise<readonly string[]>;
-  /** The edit stays. */
+  /** Keeps the current candidate, so that later checks build on its results. */
   accept(): void;
-  /** Undefined unless the accepted edits have removed this finding too. */
+  /** Returns the proof phrases if the accepted edits have fixed this finding too, otherwise `undefined`. */
   isCured(target: Target): Promise<readonly string[] | undefined>;
-  /** Whether all code that the finding is about runs one of these edits. */
+  /** Whether every call involved in the finding reaches one of these edits. */
   liesWithin(target: Target, reaches: readonly Reach[]): boolean;
-  /** No edit is accepted any more. */
+  /** Forgets all accepted edits. */
   reset(): void;
 }
 
 export interface ProofOptions {
   readonly signal?: AbortSignal | undefined;
-  /** A time of `performance.now()`. */
+  /** A `performance.now()` timestamp. */
   readonly deadline: number;
   readonly progress?: ((message: string) => void) | undefined;
 }
 
 const sentence = (clauses: readonly string[]) => `${clauses.join('; ').replace(/^./, (letter) => letter.toUpperCase())}.`;
 
-/** Returns a fix for each target. After an interruption or an error of the lab, the edits that are proven stay so. */
+/** Returns a result for each target. Edits proven before an interruption or a lab error are kept. */
 export function prove<Target extends ProofTarget>(
   targets: readonly Target[],
   bench: Workbench,
@@ -80,7 +80,10 @@ interface Tools<Target> {
   readonly tests: Tests;
 }
 
-/** Builds the proven edits again in `order`, without proofs, and races each overtaken finding before its own edit is added. */
+/**
+ * Whether some fix is redundant. Regenerates the proven edits in `order` without proving them, and races each `overtaken` finding before
+ * adding its own edit.
+ */
 async function hasNeedlessEdit<Target extends ProofTarget>(
   targets: readonly Target[],
   order: readonly number[],
@@ -112,7 +115,7 @@ async function hasNeedlessEdit<Target extends ProofTarget>(
   }
 }
 
-/** Begins with the code as it is without any edit. */
+/** Runs one round of proofs, starting from the unedited code. */
 async function proveInOrder<Target extends ProofTarget>(
   targets: readonly Target[],
   order: readonly number[],
@@ -123,7 +126,10 @@ async function proveInOrder<Target extends ProofTarget>(
   const withheld = new Map<Target, Withheld>();
   const entries = targets.map((target) => ({ target, tried: [] as Rejected[], isDone: false, fix: undefined as Fix | undefined }));
 
-  /** With `hasFallback` there is an edit to show already, so another that is in doubt is rejected at once. */
+  /**
+   * Applies and checks one candidate. `hasFallback` means that a withheld edit already exists to show, so another doubtful one is rejected
+   * before the tests run.
+   */
   async function attempt(target: Target, edit: Edit, hasFallback: boolean): Promise<Proven | Withheld | LabError> {
     try {
       const enclosure = (await target.enclosureOf?.(edit, bench.texts).catch(unreadable)) ?? nothingEnclosed;
@@ -160,7 +166,7 @@ async function proveInOrder<Target extends ProofTarget>(
     bench.lab.signal.throwIfAborted();
     if (bench.isUnused) {
       progress?.('Running the calls alone, to compare the edits with');
-      // An error of Mix counts when an edit needs the call graph.
+      // Prefetch the call graph. A Mix error surfaces later, when an edit needs the graph.
       const reading = tests.readCode().catch(() => {});
       await judge.prepare(targets).finally(() => reading);
     } else {
@@ -179,7 +185,7 @@ async function proveInOrder<Target extends ProofTarget>(
         if (result instanceof LabError) {
           tried.push({ title: edit.title, reason: brief(result.message) });
           if (afterDeadlock && result.message.includes(deadlock)) edits.splice(at + 1, 0, afterDeadlock);
-          // Once for a finding, and last: a single edit that is enough is better.
+          // Queue combined edits only once per finding, and last: a single sufficient edit is better.
           if (completions.length === 0) {
             completions = (await judge.completionsOf?.(target, edit, result, bench.texts)) ?? [];
             edits.push(...completions);

@@ -5,5 +5,5 @@ import { LabError } from '../../error';
 
 export class Rejection extends LabError {}
 
-/** An error of the lab or of Elixir as one line. */
+/** Shortens an error message to one line, with secrets masked. */
 export const brief = (message: string): string => shortened(mask(message).replace(/\s+/g, ' ').trim(), 400);

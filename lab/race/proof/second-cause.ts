@@ -6,13 +6,13 @@ import type { Edit } from './edit';
 const staleTablesOf = ({ evidence }: Pick<RaceFailure, 'evidence'>): readonly string[] =>
   evidence?.calls.flatMap(({ steps }) => steps.flatMap(({ isBlamed, tables }) => (isBlamed ? tables.slice(0, 1) : []))) ?? [];
 
-/** Lines move with an edit, so a cause is known by the table of its stale read. */
+/** Whether the remaining failure has a new cause. Causes are compared by the table of the stale read, because edits shift line numbers. */
 export function hasOtherCause(left: Pick<RaceFailure, 'evidence'>, former: readonly Pick<RaceFailure, 'evidence'>[]): boolean {
   const [now, known] = [staleTablesOf(left), former.flatMap(staleTablesOf)];
   return now.length > 0 && known.length > 0 && !now.some((table) => known.includes(table));
 }
 
-/** `second` was built on the texts that `first` leaves. */
+/** Combines two edits into one. `second` must be based on the output of `first`. */
 export function joined(first: Edit, second: Edit): Edit {
   const files = new Map(first.files.map((file) => [file.path, file]));
   for (const file of second.files) files.set(file.path, { ...(files.get(file.path) ?? file), after: file.after });

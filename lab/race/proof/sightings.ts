@@ -1,18 +1,18 @@
-/** What the runs of each scenario showed besides its failures: the exceptions, also accepted ones, and the tables that were written. */
+/** Collects observations from each scenario's runs besides its failures: exceptions, including accepted ones, and the tables written. */
 import type { Answer } from '../../history/race';
 import { isError } from '../evidence';
 import type { Stage } from '../runner';
 import type { Scenario } from '../scenario';
 
 export interface Sighting {
-  /** As clauses: `a call raises Ecto.ConstraintError`. */
+  /** Exceptions, deadlocks and hangs, as phrases such as `a call raises Ecto.ConstraintError`. */
   readonly mishaps: Set<string>;
   readonly tables: Set<string>;
   /** The kinds of run in which a call returned an error. */
   readonly refused: Set<'in turn' | 'overlapping'>;
 }
 
-/** A call returned an error, which none does in a serial order. */
+/** Whether a call returned an error in an interleaving although none does in a serial order. */
 export const refusesNeedlessly = ({ refused }: Pick<Sighting, 'refused'>): boolean => refused.has('overlapping') && !refused.has('in turn');
 
 export const deadlock = 'the calls deadlock';
@@ -48,7 +48,7 @@ export class Sightings {
         if (step.effect === 'write') for (const table of [...(step.tables ?? []), ...(step.changed ?? [])]) tables.add(table);
       return done;
     };
-    // The stage may have getters.
+    // Inherit instead of spreading, to preserve the stage's getters.
     return Object.assign(Object.create(stage), { run });
   }
 }

@@ -7,21 +7,21 @@ import { OutOfTime } from '../../stop';
 import { Rejection } from './rejection';
 
 export interface TestResult extends Place {
-  /** Its module and its name. */
+  /** The test's module and name. */
   readonly id: string;
   readonly passed: boolean;
 }
 
 interface SuiteOptions {
   readonly args: readonly string[];
-  /** A time of `performance.now()`. */
+  /** A `performance.now()` timestamp. */
   readonly deadline: number;
   beforeGuard(vm: Vm): Promise<unknown>;
 }
 
 const testFinished = event<TestResult>('test_finished');
 
-/** The longest delay of a timer. */
+/** The longest delay that `setTimeout` accepts. */
 const mostMs = 2 ** 31 - 1;
 
 /** Skipped and excluded tests have no result. Throws a `Rejection` if the suite does not get to its end. */

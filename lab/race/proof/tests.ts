@@ -1,4 +1,4 @@
-/** Runs the tests that can reach an edit. Those that fail with it run again without it. */
+/** Runs the tests that can reach an edit. Failing tests are rerun without the edit, to see whether they already failed. */
 import { counted } from '../../../core/text/words';
 import { request } from '../../nodes/protocol';
 import type { Vm } from '../../nodes/vm';
@@ -10,27 +10,27 @@ import { Rejection } from './rejection';
 import { runSuite, stoppedEarly, type TestResult } from './suite';
 import { isMigration, type Workbench } from './workbench';
 
-/** What an edit can affect. */
+/** The code and tables that an edit can affect. */
 export interface Reach {
   /** The edited modules' files. */
   readonly paths: readonly string[];
-  /** Whether a function can run edited code: `Shop.buy`. */
+  /** Whether a function such as `Shop.buy` can run edited code. */
   runs(name: string): boolean;
-  /** Whether a new migration names a table. */
+  /** Whether a migration that the edit adds mentions this table. */
   migrates(table: string): boolean;
 }
 
 const read = request<{ files: readonly { path: string; text: string }[] }, readonly SourceFile[]>('Netsplit.Reach', 'read');
 
 export class Tests {
-  /** By id: whether a test passes with the accepted edits. */
+  /** Whether each test passes with the accepted edits, by test id. */
   readonly #known = new Map<string, boolean>();
   #latest: readonly TestResult[] = [];
-  /** By the code's digest and the test files. */
+  /** Caches test results by code digest and test files. */
   readonly #results = new Map<string, readonly TestResult[]>();
   #code: Promise<ProjectCode> | undefined;
 
-  /** `deadline` is a time of `performance.now()`. */
+  /** `deadline` is a `performance.now()` timestamp. */
   constructor(
     private readonly bench: Workbench,
     private readonly options: { readonly deadline: number; readonly progress?: ((message: string) => void) | undefined },
@@ -48,7 +48,9 @@ export class Tests {
     return this.#code;
   }
 
-  /** `seen` returns the files of the tests that were seen to run such code. */
+  /**
+   * Computes what `edit` can affect, and which test files to run. `seen` returns test files that were observed to run the affected code.
+   */
   async reachOf(edit: Edit, seen: (reach: Reach) => readonly string[]): Promise<Reach & { readonly tests: readonly string[] }> {
     const migrations = edit.files.filter(isMigration);
     const sources = edit.files.filter((file) => !isMigration(file));
@@ -62,13 +64,13 @@ export class Tests {
       migrates: (table) => words.has(table.replace(/^.*[.:]/, '')),
     };
     const reaching = new Set([...impact.tests, ...seen(reach)]);
-    // Any fixture may write to the table of a new index.
+    // With a migration, run all tests: any fixture may write to the table of a new index.
     return { ...reach, tests: code.tests.filter((file) => migrations.length > 0 || reaching.has(file)) };
   }
 
   /**
-   * Runs `files` with the pending edit, and throws if several tests start to fail. `ran` is a clause for the proof. If no test is `failing`, the
-   * edit is still applied afterwards.
+   * Runs `files` with the pending edit. One newly failing test is returned as `failing`; several throw a `Rejection`. `ran` is a phrase for
+   * the proof text. Unless a test is `failing`, the edit is still applied afterwards.
    */
   async compare(files: readonly string[], applyAgain: () => Promise<unknown>): Promise<{ readonly ran: string; readonly failing?: Doubt }> {
     const results = await this.#resultsOf(files, 'with');
@@ -93,12 +95,14 @@ export class Tests {
     return { ran };
   }
 
-  /** The last edit stays. */
+  /** Stores the last edit's test results, to compare later edits with. */
   accept(): void {
     for (const { id, passed } of this.#latest) this.#known.set(id, passed);
   }
 
-  /** The code with the accepted edits. The new edit stands in as its former version, since the same functions differ either way. */
+  /**
+   * Returns the code with the accepted edits. The candidate's files are passed as `former`, since the diff is the same in either direction.
+   */
   async #codeWith(edited: readonly EditedFile[]): Promise<ProjectCode> {
     const code = await this.readCode();
     const present = await this.bench.node.call(read, { files: [...this.bench.texts].map(([path, text]) => ({ path, text })) });

@@ -20,7 +20,7 @@ export interface Site {
 }
 
 interface Compiled {
-  /** The code is base64. */
+  /** `beam` is the module's bytecode, and `paused` the version with pause points. Both are base64. */
   readonly modules: readonly { readonly name: string; readonly beam: string; readonly paused: string }[];
   readonly warnings: readonly string[];
 }
@@ -32,13 +32,13 @@ const compile = request<{ file: string; text: string }, { replaced: readonly str
 export const loadEdited = request<{ directory: string; modules: readonly string[]; pauses: boolean }, null>('Netsplit.Edit', 'load');
 const covered = request<{ ids: readonly string[] }, readonly string[]>('Netsplit.Race.Covered', 'among');
 
-/** By path. */
+/** The compiled edited files, by path. */
 type Version = ReadonlyMap<string, Compiled>;
 
 export const isMigration = ({ path: file, before }: EditedFile): boolean => before === undefined && /(?:^|\/)\d+_[^/]*\.exs$/.test(file);
 
 export class Workbench {
-  /** By path: what the accepted edits have made of the files. */
+  /** The text of each edited file with the accepted edits applied, by path. */
   readonly texts = new Map<string, string>();
   readonly lab: Lab;
   /** The node that compiles. */
@@ -50,7 +50,7 @@ export class Workbench {
   readonly #acceptedReverts: (() => Promise<void>)[] = [];
   /** The modules that may differ from those of the build. */
   readonly #touched = new Set<string>();
-  /** By path and text. */
+  /** Caches compilation by path and text. */
   readonly #compiled = new Map<string, Compiled>();
   #pending: readonly EditedFile[] = [];
 
@@ -66,7 +66,7 @@ export class Workbench {
     return this.#compiled.size === 0;
   }
 
-  /** Identifies the present code, so that no experiment runs twice on it. */
+  /** A hash of the current edits, used as a cache key so that no check runs twice on the same code. */
   get digest(): string {
     const texts = new Map([...this.texts, ...this.#pending.map(({ path: file, after }) => [file, after] as const)]);
     return createHash('sha256')
@@ -75,8 +75,10 @@ export class Workbench {
   }
 
   /**
-   * Applies an edit on top of the accepted ones, and returns the compiler's new warnings. `accept` or `revert` must follow, also after an error.
-   * A text in `probed` runs in the place of its file. If it does not compile, its probes never report.
+   * Applies an edit on top of the accepted ones, and returns the compiler's new warnings. Call `accept` or `revert` afterwards, even on
+   * error.
+   * `probed` holds versions of files with coverage probes, which run instead. If one does not compile, it is ignored and its probes never
+   * fire.
    */
   async apply({ files }: Edit, probed: Enclosure['texts'] = new Map()): Promise<readonly string[]> {
     for (const file of files) this.#check(file);
@@ -93,7 +95,7 @@ export class Workbench {
       if (before === undefined) continue;
       const compiled = withProbes.get(file) ?? (await this.#compile(file, after));
       version.set(file, compiled);
-      // A function that the edit adds to another file may not be compiled yet.
+      // Ignore "undefined" warnings: a function that the edit adds to another file may not be compiled yet.
       const found = compiled.warnings.filter((text) => !text.includes('is undefined'));
       const known = found.length === 0 ? [] : (this.#accepted.get(file) ?? (await this.#compile(file, before))).warnings;
       const headOf = (text: string) => text.split('\n')[0] ?? '';
@@ -106,7 +108,7 @@ export class Workbench {
     return warnings;
   }
 
-  /** The probes that have run on any node. */
+  /** Returns the ids of the coverage probes that have run on any node. */
   async covered({ probes }: Enclosure): Promise<ReadonlySet<string>> {
     const ids = probes.map(({ id }) => id);
     return new Set((await Promise.all(this.sites.flatMap(({ nodes }) => nodes.map((node) => node.call(covered, { ids }))))).flat());
@@ -138,7 +140,7 @@ export class Workbench {
     await Promise.all(this.sites.map((site) => site.stop()));
   }
 
-  /** Gives another VM the present code, without pauses. */
+  /** Loads the edited modules into another VM, without pause points. */
   async loadInto(vm: Vm): Promise<void> {
     const modules = [...this.#present.values()].flatMap((compiled) => compiled.modules.map(({ name }) => name));
     await vm.call(loadEdited, { directory: this.#directory, modules, pauses: false });

@@ -1,7 +1,7 @@
-/** What changed in the repository, and what `Netsplit.Reach` says of the project's code. Types only. */
+/** Types for the changes in the repository, and for the analysis of the project's code by `Netsplit.Reach`. */
 
 export interface Changes {
-  /** As the user wrote it. */
+  /** The git ref as the user typed it. */
   readonly since: string;
   /** The merge base. */
   readonly commit: string;
@@ -11,30 +11,30 @@ export interface Changes {
   readonly sources: readonly string[];
 }
 
-/** A call through a variable. What is `null` is not known. */
+/** A call through a variable. `null` means unknown. */
 export interface Dynamic {
   readonly name: string | null;
   readonly arity: number | null;
 }
 
 interface References {
-  /** Each is a module and a function. */
+  /** Remote calls, as `[module, function]`. */
   readonly calls: readonly (readonly [string, string])[];
-  /** Calls without a module. In a source file also attributes: `@limit`. */
+  /** Unqualified calls. For a source file, also the attributes read, such as `@limit`. */
   readonly locals: readonly string[];
-  /** The modules that it uses as values. */
+  /** The modules that the code uses as values. */
   readonly mentions: readonly string[];
-  /** As Elixir prints them: `:buy`. */
+  /** The atoms in the code, as Elixir prints them: `:buy`. */
   readonly atoms: readonly string[];
   readonly dynamic: readonly Dynamic[];
 }
 
-/** All arities of one name. */
+/** A function of a compiled module, with all its arities merged. */
 export interface CompiledFunction extends References {
   readonly name: string;
-  /** Those that are exported. */
+  /** The exported arities. */
   readonly arities: readonly number[];
-  /** The modules of which it calls a function whose name is computed. */
+  /** The modules on which the function makes a call with a computed function name. */
   readonly applies: readonly string[];
   /** Whether it attaches a telemetry handler, or is part of a migration. */
   readonly isAmbient: boolean;
@@ -46,30 +46,33 @@ export interface CompiledModule {
   /** `web` is a controller, a LiveView, a component, a channel or a plug. */
   readonly kind: 'router' | 'endpoint' | 'web' | 'struct' | 'plain';
   readonly hasBehaviour: boolean;
-  /** The type for which it implements a protocol. */
+  /** For a protocol implementation, the type that it is for. */
   readonly implements: string | null;
   /** Other files that it was compiled from, such as templates. */
   readonly resources: readonly string[];
-  /** Of a router, or the sockets of an endpoint. */
+  /** The routes of a router, or the sockets of an endpoint. */
   readonly routes: readonly { readonly path: string; readonly modules: readonly string[]; readonly takesForms: boolean }[];
   readonly functions: readonly CompiledFunction[];
 }
 
-/** A form in a source file. Its modules are named as written, so maybe by an alias. */
+/** A definition, test or other top-level form in a source file. The module names that it references may be unexpanded aliases. */
 export interface Unit extends References {
-  /** Empty outside a module. */
+  /** The enclosing module. Empty outside any module. */
   readonly module: string;
-  /** Empty for a form of the module's body. */
+  /** Empty if `kind` is `body`. */
   readonly name: string;
   readonly kind: 'public' | 'private' | 'attribute' | 'test' | 'body';
   readonly digest: string;
   readonly lines: readonly [number, number];
-  /** In a path, `*` is a part of one segment and `**` the rest; `null` is any path, and `form` the action of a form. Unless it `isSure`, the call may be no request. */
+  /**
+   * The HTTP requests that the code makes. In `path`, `*` matches within one segment and `**` matches the rest; `null` is any path, and
+   * `form` is a form's action. If `isSure` is false, the call may not be a request at all.
+   */
   readonly requests: readonly { readonly path: string | null; readonly isSure: boolean }[];
 }
 
 export interface Names {
-  /** Each is a short name and what it stands for. */
+  /** Pairs of `[alias, full name]`. */
   readonly aliases: readonly (readonly [string, string])[];
   readonly imports: readonly string[];
 }
@@ -78,9 +81,9 @@ export interface SourceFile {
   readonly path: string;
   readonly units: readonly Unit[];
   readonly names: Names;
-  /** Those in a `quote`, which other files get. */
+  /** The aliases and imports inside a `quote`, which macros inject into other files. */
   readonly quoted: Names;
-  /** It cannot be parsed. */
+  /** Whether the file failed to parse. */
   readonly isBroken: boolean;
 }
 
@@ -89,11 +92,11 @@ export interface ProjectCode {
   readonly modules: readonly CompiledModule[];
   /** The sources of the modules, the tests, and the other scripts beside them. */
   readonly files: readonly SourceFile[];
-  /** The changed ones as they were. */
+  /** The previous versions of the changed files. */
   readonly former: readonly SourceFile[];
   /** The files that `mix test` runs. */
   readonly tests: readonly string[];
-  /** The settings that name modules of the project. `isOwn`: it is not that of a dependency. */
+  /** The config entries that name project modules. `isOwn` is false for an entry that configures a dependency. */
   readonly configured: readonly { readonly isOwn: boolean; readonly key: string; readonly modules: readonly string[] }[];
   /** The modules that start the applications. */
   readonly starts: readonly string[];

@@ -1,4 +1,7 @@
-/** Which functions, attributes, tests and module bodies differ between two versions of some files. Code that only moved to another file does not. */
+/**
+ * Finds the functions, attributes, tests and module bodies that differ between two versions of some files. Code that only moved between
+ * files counts as unchanged.
+ */
 import type { SourceFile } from './code';
 import { expand, unitNode } from './graph';
 
@@ -8,7 +11,7 @@ function signatures(files: readonly SourceFile[]): ReadonlyMap<string, string> {
     const attributes = new Map<string, string>();
     for (const unit of file.units) {
       const node = unitNode(file, unit);
-      // The same text means something else after another alias, or another value of an attribute.
+      // Include resolved aliases and attribute values: if they change, the same text means something else.
       const names = [...unit.calls.map(([module]) => module), ...unit.mentions];
       const modules = names.flatMap((name) => [...expand(name, unit.module, file.names.aliases)].sort());
       const values = unit.locals.flatMap((name) => attributes.get(`${unit.module} ${name}`) ?? []);
@@ -19,7 +22,7 @@ function signatures(files: readonly SourceFile[]): ReadonlyMap<string, string> {
   return found;
 }
 
-/** Returns nodes of the graph. */
+/** Returns the call graph nodes whose code was added, changed or removed. */
 export function editedNodes(former: readonly SourceFile[], present: readonly SourceFile[]): readonly string[] {
   const [before, now] = [signatures(former), signatures(present)];
   return [...new Set([...now.keys(), ...before.keys()])].filter((node) => before.get(node) !== now.get(node));

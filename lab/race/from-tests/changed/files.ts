@@ -1,27 +1,27 @@
-/** What a changed file can affect, as far as its place tells. Paths are relative to the project's root, and may start with `..`. */
+/** Classifies what a changed file can affect, from its path alone. Paths are relative to the project root, and may start with `..`. */
 import path from 'node:path';
 
-/** The directories of the project. */
 export interface Places {
-  /** Of the user's own applications; `.` is the root. */
+  /** The directories of the user's own applications. `.` is the project root. */
   readonly applications: readonly string[];
-  /** Of the fetched dependencies, and of each path dependency. */
+  /** The `deps` directory, and the directory of each path dependency. */
   readonly dependencies: readonly string[];
   readonly config: string;
 }
 
 /**
+ * The scope that a change to a file affects:
  * - `all`: every test and scenario.
- * - `tests`: the tests of its application.
- * - `code`: what its functions are part of.
- * - `data`: the code that names it or was compiled from it, or else all.
- * - `named`: only such code.
+ * - `tests`: the tests of the file's application.
+ * - `code`: whatever can reach the file's changed functions.
+ * - `data`: the code that mentions the file or was compiled from it, or everything if there is none.
+ * - `named`: only the code that mentions the file or was compiled from it.
  */
 export type Effect = 'all' | 'tests' | 'code' | 'data' | 'named' | 'none';
 
 export const isElixir = (file: string) => /\.exs?$/.test(file);
 
-/** Its path in `directory`, if it is there. */
+/** Returns the path of `file` relative to `directory`, or `undefined` if it is outside. */
 export function pathIn(directory: string, file: string): string | undefined {
   const inner = path.relative(directory, file);
   return inner === '..' || inner.startsWith('../') ? undefined : inner;
@@ -39,7 +39,7 @@ export function effectOf(file: string, places: Places): Effect {
   const name = path.basename(file);
   const application = applicationOf(file, places);
   const inner = application === undefined ? pathIn('.', file) : pathIn(application, file);
-  // A submodule changes as one file.
+  // Git reports a changed submodule as one path, which may contain an application or a dependency.
   if ([...places.applications, ...places.dependencies].some((directory) => pathIn(file, directory) !== undefined)) return 'all';
   const dependency = places.dependencies.find((directory) => pathIn(directory, file) !== undefined);
   const isInDependency = dependency !== undefined && (application === undefined || pathIn(dependency, application) === undefined);
@@ -66,7 +66,7 @@ export function isInert(file: string): boolean {
 /** Whether the text of the Elixir file `source` has the name of `file` at the end of a string. */
 export function names(source: string, text: string, file: string): boolean {
   const name = path.basename(file);
-  // The configuration names assets and other environments, and `mix.exs` the documentation.
+  // Ignore routine mentions: config files name assets and other environments' files, and `mix.exs` names the docs.
   if (/(?:^|\/)(?:assets|static)\//.test(file) || (path.basename(source) === 'mix.exs' && /\.md$|^LICENSE/.test(name))) return false;
   if (isOfOtherEnvironment(name) && isOfOtherEnvironment(path.basename(source))) return false;
   return text.includes(`"${name}"`) || text.includes(`/${name}"`);

@@ -1,6 +1,6 @@
 /**
- * What may run what, by function. A node is `Shop buy` for all arities of a function, `Shop @limit` for an attribute, and `Shop ` for the rest of the
- * module's body, on which all its functions depend. Compiled code gives the calls; sources add macros, attributes and tests.
+ * The project's call graph. A node is `Shop buy` for all arities of a function, `Shop @limit` for an attribute, and `Shop ` for the rest of
+ * the module body, on which all its functions depend. Calls come from compiled code; sources add macros, attributes and tests.
  */
 import type { CompiledFunction, CompiledModule, Dynamic, ProjectCode, SourceFile, Unit } from './code';
 import { mayMatch } from './routes';
@@ -9,7 +9,7 @@ export const nodeOf = (module: string, name = '') => `${module} ${name}`;
 
 export const moduleOfNode = (node: string) => node.slice(0, node.indexOf(' '));
 
-/** What is outside any module belongs to its file. */
+/** Returns the graph node of a source unit. Code outside any module uses the file path as its module. */
 export const unitNode = ({ path }: SourceFile, { module, name }: Unit) => nodeOf(module || encodeURI(path), name);
 
 export class Edges {
@@ -21,12 +21,12 @@ export class Edges {
     this.#backward.set(to, (this.#backward.get(to) ?? new Set()).add(from));
   }
 
-  /** These nodes and all that they lead to. Only the edges that `follows` accepts count. */
+  /** Returns `nodes` and every node reachable from them, along edges that `follows` accepts. */
   from(nodes: Iterable<string>, follows?: (known: string, next: string) => boolean): Set<string> {
     return closure(this.#forward, nodes, follows);
   }
 
-  /** These nodes and all that lead to them. */
+  /** Returns `nodes` and every node that can reach them. */
   to(nodes: Iterable<string>, follows?: (known: string, next: string) => boolean): Set<string> {
     return closure(this.#backward, nodes, follows);
   }
@@ -42,7 +42,7 @@ function closure(
   return found;
 }
 
-/** Nodes that stand for several functions: all public ones of a module, those that its macros generated, and those of one name. */
+/** Pseudo-nodes for groups of functions: a module's public functions, its macro-generated functions, and all functions with one name. */
 export const whole = (module: string) => nodeOf(module, '(whole)');
 const generated = (module: string) => nodeOf(module, '(generated)');
 const named = ({ name, arity }: Dynamic) => nodeOf('(any)', `${name ?? ''}/${arity ?? ''}`);
@@ -51,10 +51,10 @@ const allRoutes = nodeOf('(any)', 'route');
 
 const isEntrance = (module?: CompiledModule) => module?.kind === 'router' || module?.kind === 'endpoint';
 
-/** The modules that a name may stand for in a file. */
+/** Returns every module that `name` may refer to under the given aliases. */
 export function expand(name: string, module: string, aliases: SourceFile['names']['aliases']): readonly string[] {
   const found = new Set([name]);
-  // An alias may start with another.
+  // Repeat, because an alias's target may itself start with an alias.
   for (let round = 0; round < 3; round++)
     for (const each of [...found])
       for (const [short, full] of aliases) if (each === short || each.startsWith(`${short}.`)) found.add(full + each.slice(short.length));
@@ -62,11 +62,14 @@ export function expand(name: string, module: string, aliases: SourceFile['names'
 }
 
 export class Graph {
-  /** Calls that are written out, and what a function is compiled from. */
+  /** Static calls, and dependencies on the macros, attributes and module body that a function is compiled from. */
   readonly calls = new Edges();
-  /** Those, and all that may be called through a variable, a library, a message or a request. */
+  /** The edges of `calls`, plus possible calls through a variable, a library, a message or a request. */
   readonly all = new Edges();
-  /** What runs for every test and every call: the start of the application and of its children, migrations, telemetry handlers, and what dependencies are configured with. */
+  /**
+   * The nodes that can affect every test and call: startup of the application and its children, migrations, telemetry handlers, and modules
+   * in the config of dependencies.
+   */
   readonly ambient: ReadonlySet<string>;
   readonly modules: ReadonlyMap<string, CompiledModule>;
   /** The nodes that have source text. */
@@ -104,7 +107,7 @@ export class Graph {
 
     for (const module of modules) this.#addModule(module);
     for (const file of files) this.#addFile(file);
-    // A callback may have been removed, or an attribute that a macro read.
+    // Add edges from the old sources too: the change may have removed a callback, or an attribute that a macro read.
     for (const { units } of former)
       for (const { module, name, kind } of units) {
         if (kind === 'public') this.all.add(whole(module), nodeOf(module, name));
@@ -130,7 +133,7 @@ export class Graph {
     const given = nodeOf('(any)', 'dependency');
     for (const { isOwn, modules: values } of configured) if (!isOwn) for (const value of values) this.#mention(given, value);
     const begun = starts.map((module) => nodeOf(module, 'start'));
-    // A supervisor only names its children.
+    // A supervisor lists its children without calling them, so add their startup callbacks.
     const children = [...this.all.from(begun)].filter(
       (node) => / (?:child_spec|start_link|init|handle_continue)$/.test(node) && this.modules.get(moduleOfNode(node))?.kind !== 'web',
     );
@@ -143,10 +146,13 @@ export class Graph {
     this.all.add(from, to);
   }
 
-  /** A library may call any function of a module that it is given. Of a struct it calls only those that macros have generated. */
+  /**
+   * Adds edges for a module used as a value. A library may call any function of a module passed to it, but only the macro-generated ones of
+   * a struct module.
+   */
   #mention(from: string, name: string, atoms: readonly string[] = [], isWeak = this.modules.get(name)?.kind === 'struct'): void {
     const module = this.modules.get(name);
-    // Verified routes name these everywhere, but only a request runs them.
+    // Verified routes mention the router and the endpoint everywhere, but only a request runs them.
     if (isEntrance(module) && (moduleOfNode(from) === name || !isEntrance(this.modules.get(moduleOfNode(from))))) return;
     this.all.add(from, isWeak && !module?.hasBehaviour ? generated(name) : whole(name));
     for (const atom of atoms) if (this.#defined.has(nodeOf(name, atom.slice(1)))) this.all.add(from, nodeOf(name, atom.slice(1)));
@@ -158,11 +164,13 @@ export class Graph {
     this.all.add(generated(name), nodeOf(name));
     if (type !== null) this.all.add(generated(type), whole(name));
     if (isEntrance(module)) this.all.add(pipelines, whole(name));
-    // Only a request for one of its routes leads to a controller or a LiveView. A router that another forwards to has paths of its own.
+    // A controller or LiveView is reached only by a request that matches its route. The paths of a forwarded-to router are relative, so all
+    // its targets count.
     const isForwarded = this.#routes.some(({ modules }) => modules.includes(name));
     const routed = new Set(module.routes.flatMap(({ modules }) => modules));
     if (isForwarded) for (const target of routed) this.all.add(whole(name), whole(target));
-    // A pipeline runs what it names. The router's other functions only look routes up, or name them for the compiler to check.
+    // A pipeline runs the modules that it mentions. The router's other functions mention route targets only for lookups or compile-time
+    // checks.
     const looksUp = (each: CompiledFunction) => module.kind === 'endpoint' || each.name.startsWith('__');
     for (const each of module.functions) this.#addFunction(module, each, looksUp(each) ? routed : new Set());
   }
@@ -180,7 +188,8 @@ export class Graph {
     for (const target of applies) this.all.add(node, whole(target));
     if (isWritten || !isWeb) for (const call of dynamic) this.all.add(node, named(call));
     for (const target of mentions) {
-      // `Logger` names the module in which it is used. Generated code that names it hands it to a library.
+      // In handwritten code, a module's own name may come from `Logger`, so it is a weak mention. Generated code mentions it to pass it to
+      // a library.
       if (target === module.name) this.#mention(node, target, atoms, isWritten || name.startsWith('__'));
       else if (!routed.has(target)) this.#mention(node, target, atoms);
     }
@@ -214,7 +223,7 @@ export class Graph {
       const node = unitNode(file, unit);
       const module = moduleOfNode(node);
       this.#call(node, nodeOf(module));
-      // A macro reads what the module's own code does not.
+      // Assume that a macro reads an attribute that the module's code does not, so the whole module depends on it.
       if (unit.kind === 'attribute' && !read.has(node)) this.#call(nodeOf(module), node);
       if (!this.modules.has(module) && unit.kind !== 'test') {
         this.all.add(whole(module), node);
@@ -231,7 +240,7 @@ export class Graph {
   #addUnit(node: string, unit: Unit, resolve: (name: string) => readonly string[], imports: readonly string[]): void {
     const module = moduleOfNode(node);
     const isTesting = this.testing.has(module);
-    // `setup :log_in`
+    // In a test module's body, an atom may name a local function: `setup :log_in`.
     const locals = isTesting && unit.kind === 'body' ? [...unit.locals, ...unit.atoms.map((atom) => atom.slice(1))] : unit.locals;
     const homes = [module, ...imports.flatMap(resolve)];
     const targets = [
@@ -247,7 +256,7 @@ export class Graph {
       this.all.add(node, allRoutes);
     for (const { path, isSure } of unit.requests) {
       const routes = path === null ? [] : this.#routes.filter((route) => (path === 'form' ? route.takesForms : mayMatch(route.path, path)));
-      // A plug may rewrite the path.
+      // A definite request that matches no route may reach any route, because a plug can rewrite the path.
       if (routes.length > 0 || isSure) this.all.add(node, routes.length > 0 ? pipelines : allRoutes);
       for (const target of routes.flatMap(({ modules }) => modules)) this.all.add(node, whole(target));
     }

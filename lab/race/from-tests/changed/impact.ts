@@ -1,4 +1,4 @@
-/** Which tests and calls can reach a change. What cannot be told is selected. */
+/** Selects the tests and calls that can reach a change. When in doubt, it selects them. */
 import type { Place } from '../../../history/place';
 import type { CallEvent } from '../recording';
 import type { ProjectCode, SourceFile } from './code';
@@ -8,14 +8,14 @@ import { Graph, moduleOfNode, nodeOf, unitNode, whole } from './graph';
 
 export interface ChangedFile {
   readonly path: string;
-  /** The Elixir files that have its name in a string. */
+  /** The Elixir files that mention this file's name in a string. */
   readonly namedBy: readonly string[];
 }
 
-/** An argument of these kinds was built by other code, and decides what the call does. */
+/** Structs that other code builds and that, as an argument, determine what a call does. */
 const builders = ['Ecto.Changeset', 'Ecto.Multi', 'Ecto.Query'];
 
-/** `Shop.buy` or `Shop.buy/2` */
+/** Converts `Shop.buy` or `Shop.buy/2` to the graph node `Shop buy`. */
 const nodeOfName = (name: string) => name.replace(/\/\d+$/, '').replace(/\.(?=[^.]*$)/, ' ');
 
 function nameOfNode(node: string): string {
@@ -24,7 +24,7 @@ function nameOfNode(node: string): string {
 }
 
 export class Impact {
-  /** The file or the function whose change selects all. */
+  /** The changed file or function that affects every test, if there is one. */
   readonly all: string | undefined;
   /** The changed functions and attributes, and the modules that changed otherwise. */
   readonly changed: readonly string[];
@@ -33,9 +33,9 @@ export class Impact {
   readonly #graph: Graph;
   readonly #changed = new Set<string>();
   readonly #reaching: ReadonlySet<string>;
-  /** What changed controllers, LiveViews and plugs call. */
+  /** Changed controller, LiveView and plug functions, and the functions that they call. */
   readonly #entered: ReadonlySet<string>;
-  /** The tests, setups and fixtures that have changed, or that use such. */
+  /** The tests, setups and fixtures that have changed or that use changed ones. */
   readonly #changedTests: ReadonlySet<string>;
   readonly #files: ReadonlyMap<string, SourceFile>;
 
@@ -67,7 +67,7 @@ export class Impact {
     this.#entered = graph.calls.from(web, (known) => this.#isWeb(known));
   }
 
-  /** Marks the code that a file changes other than by its functions. Returns whether it can affect all. */
+  /** Marks the code that a changed file affects other than through edited functions. Returns whether the file can affect everything. */
   #addFile({ path, namedBy }: ChangedFile, isNamed = false): boolean {
     const { code, places } = this;
     const isSource = code.tests.includes(path) || code.modules.some((module) => module.path === path && /\.exs?$/.test(path));
@@ -93,7 +93,7 @@ export class Impact {
     for (const unit of file?.units ?? []) if (file && unit.kind === 'body') this.#changed.add(unitNode(file, unit));
   }
 
-  /** What changed, with the functions of the same module that use it. */
+  /** Returns the changed nodes, plus their callers within the same module. */
   #touched(): ReadonlySet<string> {
     return this.#graph.calls.to(this.#changed, (known, next) => moduleOfNode(known) === moduleOfNode(next));
   }
@@ -103,22 +103,22 @@ export class Impact {
     return kind === 'web' || kind === 'router' || kind === 'endpoint';
   }
 
-  /** Whether a function can run changed code: `Shop.buy`. So can one that is not the project's, such as a library's. */
+  /** Whether a function such as `Shop.buy` can run changed code. Always true for a function outside the project. */
   reaches(name: string): boolean {
     const node = nodeOfName(name);
     const module = moduleOfNode(node);
     if (this.all !== undefined || this.#reaching.has(node) || !this.#graph.modules.has(module)) return true;
-    // A library runs the action of a resource, with all that its module declares.
+    // An undefined function may be a resource's action, which a library runs using anything that the module declares.
     return !this.#graph.isDefined(node) && this.#reaching.has(whole(module));
   }
 
-  /** Whether a recorded call can run changed code, or has arguments and rows that changed code made. */
+  /** Whether a recorded call can run changed code, or uses arguments or rows that changed code produced. */
   selects({ module, function: name, check, writers, place, argumentsText, request }: CallEvent): boolean {
     const called = [`${module}.${name}`, ...(check ? [check.name] : [])];
     if ([...called, ...writers].some((each) => this.reaches(each))) return true;
     if (called.some((each) => this.#entered.has(nodeOfName(each)))) return true;
-    // Arguments that cannot be written down may hold a function of the test. The caller of a get-or-create is not known,
-    // nor are the plugs of a request.
+    // Select when unsure: arguments with no source form may hold a closure from the test, and the caller of a get-or-create and the plugs
+    // of a request are unknown.
     if (typeof argumentsText !== 'string' || check || request) return true;
     const modules = argumentsText.match(/\b[A-Z]\w*(?:\.[A-Z]\w*)*/g) ?? [];
     return modules.some((each) => builders.includes(each) || this.#reaching.has(nodeOf(each))) || this.#isInChangedTest(place);
@@ -132,8 +132,8 @@ export class Impact {
   }
 
   /**
-   * The changed public functions that write through one of `writers`, and changed no row. `seen` were running when a row changed.
-   * A controller or the like is never seen, and is listed if no test can reach it.
+   * Returns the changed public functions that can reach one of `writers` but changed no row in the tests. `seen` are the functions that
+   * were running when a row changed. Web modules never appear there, so their functions are listed only if no test can reach them.
    */
   untested(writers: readonly string[], seen: ReadonlySet<string>): readonly (Place & { readonly name: string })[] {
     const graph = this.#graph;

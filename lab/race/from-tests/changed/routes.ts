@@ -2,7 +2,7 @@
 
 const segmentsOf = (path: string) => (path.split(/[?#]/)[0] ?? '').split('/').filter(Boolean);
 
-/** `route` is as in a router: `/items/:id/*rest`. `requested` may have the wildcards of `Unit.requests`. */
+/** `route` uses router syntax: `/items/:id/*rest`. `requested` may contain the wildcards of `SourceUnit.requests`. */
 export function mayMatch(route: string, requested: string): boolean {
   const [expected, given] = [segmentsOf(route), segmentsOf(requested)];
   for (let index = 0; index < Math.max(expected.length, given.length); index++) {

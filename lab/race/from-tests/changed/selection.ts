@@ -1,4 +1,4 @@
-/** `--changed-since`: narrows a recording to the tests, and its plan to the scenarios, that can reach what changed. Start here. */
+/** The entry point of `--changed-since`: records only the tests, and races only the scenarios, that can reach the changed code. */
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import type { Project } from '../../../nodes/project';
@@ -35,12 +35,12 @@ function textOf(file: string): string {
   try {
     return readFileSync(file, 'utf8');
   } catch {
-    // Git lists a deleted file until that is staged.
+    // Git still lists a deleted file until the deletion is staged.
     return '';
   }
 }
 
-/** The plan for a change that no code can notice, which takes no compilation. */
+/** Returns an empty plan, without compiling, if only docs or assets changed and no code mentions them. Otherwise `undefined`. */
 export function planWithoutCode(changes: Changes, root: string): Plan | undefined {
   const files = changedFiles(changes, root);
   if (files.some((file) => !isInert(file.path) || file.namedBy.length > 0)) return undefined;
@@ -49,10 +49,10 @@ export function planWithoutCode(changes: Changes, root: string): Plan | undefine
 }
 
 export class ChangeSelection {
-  /** The arguments of `mix test`. Without any, no test is to run. */
+  /** The arguments for `mix test`. Empty means that no test should run. */
   readonly args: readonly string[];
   readonly #change: Omit<Change, 'scenariosLeftOut'>;
-  /** The functions of the recorded calls that are selected. Calls that did the same share their scenarios. */
+  /** The function names of the selected calls. Selection is by function, because equivalent calls share their scenarios. */
   readonly #selected = new Set<string>();
   readonly #seen = new Set<string>();
 
@@ -69,7 +69,7 @@ export class ChangeSelection {
         : asked.flatMap((each) => (each.startsWith(`${test}:`) ? [each] : pathIn(each, test) === undefined ? [] : [test]));
     const candidates = tests.filter((test) => argumentsFor(test).length > 0);
     const recorded = candidates.filter((test) => impact.tests.includes(test));
-    // A file outside the test paths is not analysed.
+    // Always run a requested file outside the test paths, since it is not analysed.
     const others = asked.filter((each) => /\.exs(?::\d+)*$/.test(each) && !tests.includes(each.replace(/(?::\d+)*$/, '')));
     this.args = [...new Set([...recorded.flatMap(argumentsFor), ...others])];
     this.#change = {
@@ -80,7 +80,7 @@ export class ChangeSelection {
     };
   }
 
-  /** Call it in the VM of `mix test`. */
+  /** Analyses the change. `vm` must be the VM of `mix test`. */
   static async of(vm: Vm, changes: Changes, project: Project, asked: readonly string[]): Promise<ChangeSelection> {
     const relative = (file: string) => path.relative(project.root, file) || '.';
     const former = changes.files.flatMap(({ file, before }) =>
@@ -114,7 +114,7 @@ export class ChangeSelection {
   narrow(plan: Plan): Plan {
     const isSelected = ({ a, b }: Scenario) =>
       [a, b].some((call) => call.kind !== 'recorded' || this.#selected.has(`${call.module}.${call.function}`));
-    // A derived pair is no scenario until it has been screened.
+    // Derived pairs are not listed as left out: they count as scenarios only after screening.
     const made = plan.scenarios.filter(({ derived }) => !derived);
     const leftOut = new Map(made.flatMap((scenario) => (isSelected(scenario) ? [] : [[scenario.id, scenario.name] as const])));
     const writes = plan.writes?.map((group): WriteGroup => {
@@ -123,7 +123,7 @@ export class ChangeSelection {
       return { ...group, scenarios, ...(scenarios.length === 0 && { reason: 'unchanged' }) };
     });
 
-    // Of the other functions nothing is known, since their tests may not have run.
+    // List only unexercised functions that reach the change: the tests of the others may not have run.
     const withoutArity = (name: string) => name.replace(/\/\d+$/, '');
     const idle = (plan.unexercised ?? []).filter(({ name }) => this.impact.reaches(name));
     const seen = new Set([...this.#seen, ...(plan.writes ?? []).flatMap(({ name }) => (name ? [withoutArity(name)] : []))]);

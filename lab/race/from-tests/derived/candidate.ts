@@ -1,4 +1,4 @@
-/** A pair that no test makes, before its files are written. Types only. */
+/** Types for derived pairs (pairs of calls that no single test makes), before their argument and snapshot files are written. */
 
 import type { Snapshot } from '../../../database/database';
 import type { Derivation } from '../../scenario';
@@ -14,7 +14,7 @@ export interface Changed {
 }
 
 export interface Draft {
-  /** The call whose rows both start from. */
+  /** The recorded call whose snapshot both calls start from. */
   readonly start: CallEvent;
   /** Chooses the rows to leave out. */
   without?(rows: Rows): readonly Row[];
@@ -25,11 +25,11 @@ export interface Draft {
 }
 
 export interface Candidate {
-  /** The same in every run. */
+  /** An id that is stable across runs. */
   readonly key: string;
   readonly kind: Derivation;
-  /** Lower ones are likelier to fail. */
+  /** A lower rank means that the pair is more likely to fail. */
   readonly rank: number;
-  /** Called only for those that there is time for. None, if the rows do not fit. */
+  /** Builds the pairs lazily, only for candidates within the budget. Empty if the recorded rows do not allow any. */
   drafts(): readonly Draft[];
 }

@@ -1,4 +1,7 @@
-/** A call, and the same call on a copy of a row that it names: the last two lines of an order, or another user with the same voucher. */
+/**
+ * Pairs a call with the same call on a copy of a row that its arguments refer to: the last two lines of an order, or another user with the
+ * same voucher.
+ */
 import type { Candidate, Draft, RowsOf } from './candidate';
 import { copyRows } from './copy-rows';
 import { type Row, type Rows, renaming, stateOf } from './rows';
@@ -17,7 +20,7 @@ export function copiesOf(samples: readonly Sample[], rowsOf: RowsOf): readonly C
         const rank = rankOf(row, sample, rows);
         if (rank === undefined) return [];
         const key = `copy ${sample.request} ${row.table}`;
-        // The call that writes most has taken the branch for the last row.
+        // Prefer the call that writes the most tables: it took the branch that handles the last remaining row.
         const cost = peersOf(row, sample, rows).length - 100 * sample.writes.size;
         return [{ key, kind: 'copy' as const, rank, cost, drafts: () => draftsOf(sample, index, rowsOf(sample.call)) }];
       });
@@ -27,19 +30,25 @@ export function copiesOf(samples: readonly Sample[], rowsOf: RowsOf): readonly C
   });
 }
 
-/** The rows that a copy needs too, such as a user's wallet. A row that the call names or counts against a limit stays shared. */
+/**
+ * Returns the child rows to copy along with `row`, such as a user's wallet. Rows that the call's arguments refer to, or that it counts
+ * against a limit, stay shared.
+ */
 function belongingsOf(row: Row, { call, reads, writes, alters }: Sample, rows: Rows): readonly Row[] {
   const named = rows.namedBy(call).map((reference) => reference.row);
   const isNeeded = ({ table }: Row) => reads.has(table) && table !== row.table && (alters.has(table) || !writes.has(table));
   return rows.childrenOf(row).filter((child) => isNeeded(child) && !named.includes(child));
 }
 
-/** Undefined if the two calls would share nothing, or would meet just as the call does with itself. */
+/**
+ * Ranks copying `row`, lower being more likely to fail. Returns `undefined` if the calls would share nothing, or would conflict just as a
+ * double submit does.
+ */
 function rankOf(row: Row, sample: Sample, rows: Rows): number | undefined {
   const { call, reads, writes, alters, searches, sets, locks } = sample;
   const belongings = belongingsOf(row, sample, rows);
   const named = rows.namedBy(call).map((reference) => reference.row);
-  // An owner or a tenant cannot be exchanged without the row that the call changes for it.
+  // Do not copy an owner or a tenant: the row that the call changes would still belong to the original.
   const isOwner = rows.childrenOf(row).some((child) => named.includes(child) && alters.has(child.table));
   if (row.id === undefined || belongings.length > mostChildren || isOwner) return undefined;
   const copied = new Set([row, ...belongings].map(({ table }) => table));
@@ -54,7 +63,10 @@ function rankOf(row: Row, sample: Sample, rows: Rows): number | undefined {
   return storesReference && hasContext ? 2 : undefined;
 }
 
-/** The other rows that wait for the same change. Without them, the row and its copy are the last two. */
+/**
+ * Returns the rows that share a parent and a state with `row`. Removing them leaves the row and its copy as the last two awaiting the
+ * change.
+ */
 function peersOf(row: Row, { call, alters, searches }: Sample, rows: Rows): readonly Row[] {
   if (!alters.has(row.table) || !searches.has(row.table)) return [];
   const named = rows.namedBy(call).map((reference) => reference.row);

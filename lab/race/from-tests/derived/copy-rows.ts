@@ -4,7 +4,7 @@ import { stateName } from './literals';
 import { isId, type Reference, type Row, type Rows } from './rows';
 import type { Sample } from './samples';
 
-/** Applications look rows up by these columns also without a unique index. */
+/** Matches columns that applications use as lookup keys even without a unique index. */
 const naturalKey = /^(?:uuid|code|slug|token|reference|email|username|handle|login|sku)$/;
 
 /** Returns the copy of each row, and of the parents that a unique index forces to be copied too. Undefined if an index allows no copy. */
@@ -37,7 +37,8 @@ export function copyRows(
       if (value !== undefined) values.set(column, value);
       return value !== undefined;
     };
-    // A second line of an order needs another product. The calls must still meet on the order.
+    // Satisfies a unique index by copying a parent outside the `kept` tables: a second order line needs another product, but the same
+    // order.
     const varyParent = (column: string, kept: ReadonlySet<string>): boolean => {
       const parent = rows.withId(row.parents.get(column));
       if (!parent || kept.has(parent.table) || !(copies.has(parent) || copy(parent))) return false;

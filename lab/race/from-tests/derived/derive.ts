@@ -1,4 +1,7 @@
-/** The pairs that no single test makes: siblings, copies, rivals and limits. They are guesses, which `screen.ts` tries in both orders. Start here. */
+/**
+ * The entry point for derived pairs, which no single test makes: see `siblings.ts`, `copies.ts`, `rivals.ts` and `limits.ts`. They are
+ * guesses, which `screen.ts` first runs in both serial orders.
+ */
 
 import type { Columns } from '../../../database/database';
 import { functionOf, type Pair } from '../pairs';
@@ -16,19 +19,19 @@ import { substituteSource, substituteTerm } from './substitution';
 /** The files of a recording. */
 export interface Files {
   bytes(name: string): Buffer;
-  /** Returns the name. */
+  /** Stores the content and returns its file name. */
   store(content: Buffer): string;
 }
 
 export interface Derived {
   readonly pairs: readonly Pair[];
-  /** Candidates beyond the limit. */
+  /** The number of candidates that exceeded the budget. */
   readonly untried: number;
 }
 
-/** A project gets half as many candidates as its tests make pairs, which bounds their share of the time, but at least this many. */
+/** The budget for candidates is half the number of pairs from tests, which bounds their share of the run time, but at least this. */
 const leastCandidates = 80;
-/** Copies have an allowance of their own, so that they displace no pair whose rows a test had. */
+/** Candidates with copied rows get this extra fraction of the budget, so that they displace no candidate that uses a test's real rows. */
 const shareOfCopies = 0.25;
 
 const likeliestFirst = (x: Candidate, y: Candidate): number => x.rank - y.rank || compareText(x.key, y.key);
@@ -61,7 +64,7 @@ export async function derivePairs(
   return { pairs: [...pairs.filter(isNew), ...repeatsOf(samples, refusing)], untried: candidates.length + copies.length - tried.length };
 }
 
-/** Files are named by their content. */
+/** Returns a key for deduplicating pairs. File names suffice, because they are content hashes. */
 const contentOf = ({ a, b }: Pair): string =>
   JSON.stringify([a.snapshot, [a, b].map((call) => `${functionOf(call)} ${call.arguments}`).sort()]);
 
@@ -78,7 +81,7 @@ function pairOf(
   const rest = rows && Object.entries(rows);
   const snapshot = rest ? Object.fromEntries(rest.map(([repo, text]) => [repo, files.store(Buffer.from(text))])) : start.snapshot;
   const { time, environment, environmentText = null } = start;
-  // No single test leads to a pair of two.
+  // Keep the test location only if that one test accounts for both calls and their rows.
   const place = [a, b].every(({ test }) => test === start.test) && kind !== 'limit' ? (start.place ?? null) : null;
   return [
     {

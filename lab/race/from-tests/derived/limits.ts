@@ -1,4 +1,4 @@
-/** A test shows a refusal at a limit that is checked by counting. Two calls then start one row below it. */
+/** Derives pairs from a test in which a call is rejected at a row-count limit: two calls race, starting one row below the limit. */
 import { functionOf } from '../pairs';
 import type { Candidate, Changed, Draft, RowsOf } from './candidate';
 import { stateName, stringsOf } from './literals';
@@ -18,7 +18,7 @@ export function limitsOf(samples: readonly Sample[], refusals: readonly Sample[]
   const found = refusals.flatMap((refusal) =>
     refusal.checks.flatMap(({ id }) =>
       groupedBy(byCheck.get(id) ?? [], ({ writer }) => writer.request).flatMap(([{ writer, check, table }]) => {
-        // A query that does not count may still be counted by its caller. With one row it is a check for a duplicate.
+        // The caller may count the results of a query without `count`. Require two rows then, since one row suggests a duplicate check.
         const isLimit = countedBy(refusal, table, rowsOf(refusal.call)).length > (check.counts ? 0 : 1);
         return isLimit ? [{ refusal, writer, table, rank: check.counts ? 0 : 2 }] : [];
       }),
@@ -31,7 +31,10 @@ export function limitsOf(samples: readonly Sample[], refusals: readonly Sample[]
   });
 }
 
-/** The rows of the table that belong to the most rows that the call names, and that it does not name itself. */
+/**
+ * Guesses which rows count towards the limit: those in `table` with the most foreign keys to the call's argument rows, except the argument
+ * rows themselves.
+ */
 function countedBy({ call }: Sample, table: string, rows: Rows): readonly Row[] {
   const named = rows.namedBy(call).map(({ row }) => row);
   const ids = new Set([...call.identifiers, ...named.map(({ id }) => id)]);
@@ -48,7 +51,7 @@ function draftsOf(refusal: Sample, writer: Sample, table: string, rowsOf: RowsOf
   const [gone] = without(rows);
   if (!gone) return [];
 
-  /** A unique index must not take the second call for the first, so each has names of its own. */
+  /** Adds `mark` to name-like string arguments, so that a unique index does not reject the second call as a duplicate of the first. */
   const renamed = ({ call, substitution = new Map() }: Changed, mark: string): Changed => {
     const holders = (text: string) => rows.inTable(table).filter(({ values }) => [...values.values()].includes(text)).length;
     const isState = (text: string) => [...gone.values].some(([column, value]) => value === text && stateName.test(column));
@@ -67,7 +70,7 @@ function draftsOf(refusal: Sample, writer: Sample, table: string, rowsOf: RowsOf
   if (!moved) return [];
   const call = isRefusedItself ? start : writer.call;
 
-  // The second call is that of whoever had the row that is gone. What both rows belong to stays.
+  // Make the second call on behalf of the removed row's owner. Parents that both calls share stay unchanged.
   const owners = [...gone.parents.values()].flatMap((id) => rows.withId(id) ?? []);
   const references = rowsOf(call).namedBy(call);
   const named = references.map(({ row }) => rows.withId(moved.get(row.id ?? '') ?? row.id));

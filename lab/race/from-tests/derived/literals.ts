@@ -1,14 +1,14 @@
-/** What the source of a call's arguments says about the call. */
+/** Extracts literals from the source text of a call's arguments. */
 
-/** A column or a key that says in which state something is. */
+/** Matches the name of a column or key that holds a state or category, such as `status` or `role`. */
 export const stateName = /(?:^|_)(?:status|state|stage|phase|role|kind|type|level|plan|tier|decision|action)$/;
 
 interface Literal {
-  /** As it is written: `:open`, `true`, `"ann"`. */
+  /** The source text: `:open`, `true`, `"ann"`. */
   readonly text: string;
-  /** Of the map or keyword list that it is a value of. */
+  /** The literal's key, if it is a value in a map or keyword list. */
   readonly key: string | undefined;
-  /** 0 for an argument itself. */
+  /** The bracket nesting depth. 0 for a top-level argument. */
   readonly depth: number;
 }
 
@@ -30,8 +30,8 @@ function literalsOf(source: string): readonly Literal[] {
 }
 
 /**
- * What makes calls of one function different requests, as in `decide(offer, :accepted)` and `update(offer, %{status: "refused"})`. `isWhole`: the
- * source has the call around the arguments, and perhaps one that builds a changeset.
+ * Returns the literals that make calls of one function different operations, as in `decide(offer, :accepted)` or `update(offer, %{status:
+ * "refused"})`. `isWhole` means that `source` includes the call itself, and perhaps a nested call that builds a changeset.
  */
 export function variantOf(source: string, isWhole: boolean): string {
   const outer = isWhole ? 2 : 0;
@@ -39,14 +39,14 @@ export function variantOf(source: string, isWhole: boolean): string {
     /^(?::\w+|true|false|"[a-z_]{2,20}")$/.test(text) &&
     depth <= outer + 1 &&
     (key === undefined ? depth <= outer || text.startsWith(':') : stateName.test(key));
-  // Without its quotes a word sorts after an atom, which is surer not to be a name.
+  // Strip quotes so that strings sort after atoms, which are less likely to be mere names.
   return literalsOf(source)
     .filter(tells)
     .map(({ text }) => text.replaceAll('"', ''))
     .join();
 }
 
-/** The strings that are neither keys nor states, and that read the same in source as they are. */
+/** Returns the string literals without escapes, except map keys and the values of state or tenant keys. */
 export function stringsOf(source: string): readonly string[] {
   const strings = literalsOf(source).flatMap(({ text, key = '' }) =>
     /^"[^\\]+"$/.test(text) && !stateName.test(key) && key !== 'tenant' ? [text.slice(1, -1)] : [],

@@ -3,7 +3,10 @@ import { functionOf, type Pair, titleOf } from '../pairs';
 import { tableName } from './rows';
 import { groupedBy, overlaps, type Sample } from './samples';
 
-/** The statements of all repeats of a call, and how many of its calls are tried. A function that some test sees refused gets more. */
+/**
+ * `statements` is the statement budget for repeating one call, and `calls` is how many calls per function are tried. Both are higher if a
+ * test shows the function rejecting a call.
+ */
 const effort = { refusing: { statements: 600, calls: 3 }, other: { statements: 300, calls: 2 } };
 const [leastRepeats, mostRepeats] = [6, 256];
 
@@ -11,7 +14,7 @@ const [leastRepeats, mostRepeats] = [6, 256];
 const amountOf = ({ call }: Sample): number =>
   Math.max(0, ...(call.argumentsText?.replace(/\0[^\0]*\0/g, '').match(/(?<!\w|\w-)\d{1,8}(?![\w-])/g) ?? []).map(Number));
 
-/** `samples` have succeeded and written. `refusing` are the functions that a test saw refused. */
+/** `samples` are calls that succeeded and wrote rows. `refusing` are the functions that rejected a call in some test. */
 export function repeatsOf(samples: readonly Sample[], refusing: ReadonlySet<string>): readonly Pair[] {
   const readers = samples.filter(
     ({ call, queries, writes }) => !call.check && overlaps(new Set([...queries, ...(call.loads ?? []).map(tableName)]), writes),

@@ -1,4 +1,4 @@
-/** Two requests that different tests make, on the rows of one of them: accept against decline. */
+/** Pairs competing operations from different tests, such as accept and decline, on the rows of one of those tests. */
 import type { Candidate, Draft, RowsOf } from './candidate';
 import { stateName } from './literals';
 import { otherState, stateOf } from './rows';
@@ -11,11 +11,11 @@ const mostStates = 4;
 interface Request extends Pick<Sample, 'writes' | 'reads' | 'queries' | 'sets'> {
   readonly name: string;
   readonly isGuarded: boolean;
-  /** One for each state of the rows that it names. */
+  /** Returns one sample for each distinct state of the rows that the arguments refer to. */
   starts(): readonly Sample[];
 }
 
-/** `samples` are calls that succeeded, and `refused` says whether a test saw their function refuse. */
+/** `samples` are calls that succeeded. `refused` returns whether the sample's function rejected a call in some test. */
 export function rivalsOf(samples: readonly Sample[], refused: (sample: Sample) => boolean, rowsOf: RowsOf): readonly Candidate[] {
   const readers = samples.filter((sample) => sample.reads.size > 0 && !isBookkeeping(sample));
   const requests = groupedBy(readers, ({ request }) => request).map((own) => requestOf(own, refused(own[0]), rowsOf));
@@ -32,7 +32,7 @@ export function rivalsOf(samples: readonly Sample[], refused: (sample: Sample) =
   );
 }
 
-/** A call that only sends a token again, or notes a visit, takes no decision that another could contradict. */
+/** Whether a call only does bookkeeping, such as resending a token or recording a visit, which no other call could contradict. */
 function isBookkeeping({ writes, alters, sets }: Sample): boolean {
   const columns = [...sets].map((name) => name.slice(name.lastIndexOf('.') + 1));
   const isSet = (table: string) => [...sets].some((name) => name.startsWith(`${table}.`));
@@ -69,7 +69,7 @@ function requestOf(own: readonly [Sample, ...Sample[]], isGuarded: boolean, rows
 const isState = (name: string) => stateName.test(name.slice(name.lastIndexOf('.') + 1)) || name.endsWith('_at');
 const setsState = ({ sets }: Request) => [...sets].some(isState);
 
-/** By what suggests that one call makes the other refuse. */
+/** The rank is lower the more evidence there is that one call makes the other be rejected. */
 function rankOf(x: Request, y: Request): number {
   const shared = [...x.sets].filter((column) => y.sets.has(column));
   if (shared.some(isState)) return 1;
@@ -78,7 +78,10 @@ function rankOf(x: Request, y: Request): number {
   return setsState(x) || setsState(y) || (x.isGuarded && y.isGuarded) ? 4 : 5;
 }
 
-/** If neither test has the other's state, only a run tells from which both calls succeed. */
+/**
+ * Moves each call onto the other's rows and keeps the closer fit. If neither fits closely, keeps both: only a run shows where both calls
+ * succeed.
+ */
 function draftsOf(x: Request, y: Request, rowsOf: RowsOf): readonly Draft[] {
   const onto = (hosts: Request, guests: Request) => {
     const fits = hosts.starts().flatMap(({ call: host }) =>

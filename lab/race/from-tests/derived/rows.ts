@@ -1,4 +1,7 @@
-/** The rows before a recorded call: which of them it names, how they refer to each other, and how alike two are. */
+/**
+ * Indexes the database rows from before a recorded call: which ones its arguments refer to, their foreign keys, and how similar two rows
+ * are.
+ */
 import type { Columns, Snapshot } from '../../../database/database';
 import type { Contents } from '../../../database/postgres/sql';
 import { idRange } from '../../../history/ids';
@@ -7,10 +10,10 @@ import { recordedRows, withValues } from '../setup-source';
 import { stateName, stringsOf } from './literals';
 
 export interface Row {
-  /** As statements name it: `items`, `audit.events`. */
+  /** The table name as used in SQL: `items`, `audit.events`. */
   readonly table: string;
   readonly values: ReadonlyMap<string, string | null>;
-  /** The ids of the rows that it refers to, by column. */
+  /** The row's foreign keys: the referenced id, by column. */
   readonly parents: Map<string, string>;
   id?: string;
 }
@@ -54,7 +57,8 @@ export class Rows {
         parents: new Map(),
       });
     for (const row of this.#all) this.#identify(row, row.values.get('id'));
-    // A key with another name comes first. In a join table that is the id of another row, which is taken by now.
+    // Without an `id` column, assume that the first column is the key. In a join table it holds another row's id, which is already taken
+    // and so is skipped.
     for (const row of this.#all) if (!row.values.has('id')) this.#identify(row, [...row.values.values()][0]);
     for (const row of this.#all) this.#index(row);
   }
@@ -76,7 +80,7 @@ export class Rows {
     }
   }
 
-  /** The oldest first, unless they were updated. */
+  /** Returns a table's rows in storage order: oldest first, unless they were updated. */
   inTable(table: string): readonly Row[] {
     return this.#tables.get(table) ?? [];
   }
@@ -142,13 +146,13 @@ function advanced(sequences: NonNullable<Contents['sequences']>, ids: readonly n
   );
 }
 
-/** A status, a role or a flag as it is, and of any other column only whether it is NULL. */
+/** Abstracts a column value: a status, role or boolean is kept, NULL becomes `-` and anything else `+`. */
 const stateIn = (column: string, value: string | null | undefined): string =>
   typeof value !== 'string' ? '-' : /^[tf]$/.test(value) || (stateName.test(column) && !isId(value)) ? value : '+';
 
 export const stateOf = ({ table, values }: Row): string => `${table}(${[...values].map(([column, value]) => stateIn(column, value))})`;
 
-/** What another status or role adds to a distance. Another NULL adds 1. */
+/** The distance that a different status, role or boolean adds between two rows. A NULL versus a non-NULL adds 1. */
 export const otherState = 5;
 
 export function distanceOf(x: Row, y: Row): number {
@@ -162,7 +166,7 @@ export function distanceOf(x: Row, y: Row): number {
 
 const mostChildren = 50;
 
-/** The kinds of rows in `tables` that refer to this one. They are part of its state: a user is an owner through a membership. */
+/** Describes the rows in `tables` that refer to `row`. They are part of its state: a membership row makes a user an owner. */
 export function linksOf(row: Row, rows: Rows, tables: ReadonlySet<string>): readonly string[] {
   const children = rows.childrenOf(row).filter(({ table }) => tables.has(table));
   const kindOf = ({ table, values }: Row) =>
@@ -173,7 +177,7 @@ export function linksOf(row: Row, rows: Rows, tables: ReadonlySet<string>): read
 export const differenceOf = (x: readonly string[], y: readonly string[]): number =>
   x.filter((item) => !y.includes(item)).length + y.filter((item) => !x.includes(item)).length;
 
-/** What to replace so that a call names `to` where it named a row. */
+/** Returns the substitution that makes an argument refer to the row `to` instead. */
 export function renaming({ row, column }: Reference, to: Row): readonly (readonly [string, string])[] {
   const [old, value] = column === undefined ? [row.id, to.id] : [row.values.get(column), to.values.get(column)];
   return old && value && !/["\\#\p{C}]/u.test(value) ? [[old, value]] : [];

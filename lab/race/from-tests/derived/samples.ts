@@ -1,4 +1,7 @@
-/** A few recorded calls of each kind. Neither the order of the log nor the number of tests decides which, or how many. */
+/**
+ * Samples a few recorded calls of each kind. The choice does not depend on the order of the log, and its size does not grow with the number
+ * of tests.
+ */
 import { checksum } from '../../../../core/text/checksum';
 import { accessOf, skipReason, titleOf } from '../pairs';
 import type { CallEvent, RecordedEvent } from '../recording';
@@ -7,23 +10,23 @@ import { tableName } from './rows';
 
 export interface Sample {
   readonly call: CallEvent;
-  /** The function, and what its arguments ask for. It is part of ids, so it shows no argument. */
+  /** Identifies the operation: the function, plus a hash of arguments such as `:accepted`. Hashed because it appears in scenario ids. */
   readonly request: string;
-  /** The tables in which it changed rows. */
+  /** The tables in which the call changed rows. */
   readonly writes: ReadonlySet<string>;
-  /** Those of them in which it changed or deleted rows that were there. */
+  /** The subset of `writes` in which the call updated or deleted existing rows. */
   readonly alters: ReadonlySet<string>;
-  /** The tables that it queries. */
+  /** The tables that the call queries. */
   readonly queries: ReadonlySet<string>;
-  /** The tables that it queries other than by the id of one row. */
+  /** The tables that the call queries other than by a single id. */
   readonly searches: ReadonlySet<string>;
-  /** Whether it takes a row lock or an advisory lock. */
+  /** Whether the call takes a row lock or an advisory lock. */
   readonly locks: boolean;
-  /** All that may decide its answer: the tables that it queries, alters, or has arguments from. */
+  /** The tables that may affect the call's result: those that it queries or alters, or that its arguments were loaded from. */
   readonly reads: ReadonlySet<string>;
-  /** `orders.status`, without the times of the last change. */
+  /** The columns that the call updates, such as `orders.status`, except `updated_at` and `modified_at`. */
   readonly sets: ReadonlySet<string>;
-  /** Its queries, by their number in the log. */
+  /** The call's statements that wrote nothing. `id` is the statement's id in the log, and `counts` is whether it uses `count` or `sum`. */
   readonly checks: readonly { readonly id: number; readonly tables: readonly string[]; readonly counts: boolean }[];
 }
 
@@ -34,7 +37,7 @@ export const compareText = (x: string, y: string): number => (x < y ? -1 : Numbe
 
 const placeOf = ({ place }: CallEvent) => `${place?.path ?? '~'}:${String(place?.line ?? 0).padStart(6, '0')}`;
 
-/** The samples are in the order of their requests and tests. */
+/** Returns the samples, sorted by `request` and then by test location. */
 export async function samplesOf(events: AsyncIterable<RecordedEvent> | Iterable<RecordedEvent>): Promise<readonly Sample[]> {
   const statements = new Map<number, string>();
   const kinds = new Map<string, Map<string, Map<string, CallEvent>>>();
@@ -106,7 +109,7 @@ export function groupedBy<T>(items: readonly T[], keyOf: (item: T) => string): r
   return [...groups.values()];
 }
 
-/** The first of those with the least cost. */
+/** Returns the item with the lowest cost, or the first of several. */
 export function cheapest<T>(items: readonly T[], costOf: (item: T) => number): T | undefined {
   const costs = items.map(costOf);
   return items[costs.indexOf(costs.reduce((least, cost) => Math.min(least, cost), Number.POSITIVE_INFINITY))];

@@ -1,4 +1,4 @@
-/** A call, and the same call on a row like the one that it names: two owners remove each other. */
+/** Pairs a call with the same call on a similar row, as when two owners remove each other. */
 import { checksum } from '../../../../core/text/checksum';
 import type { Candidate, Draft, RowsOf } from './candidate';
 import { differenceOf, distanceOf, linksOf, otherState, type Reference, type Row, type Rows, renaming, stateOf } from './rows';
@@ -34,7 +34,7 @@ function foundIn({ call, request, reads, writes, alters, queries, checks }: Samp
   const counts = checks.some((check) => check.counts && check.tables.some((table) => writes.has(table)));
   const found = references.flatMap((reference, index) => {
     const { row } = reference;
-    // Calls that see only the row that they change do not meet on two rows.
+    // Calls that read only the row that they change cannot conflict on different rows.
     if (!looksAround && alters.has(row.table) && !references.some((other) => other !== reference && other.row.table === row.table))
       return [];
     const links = linksOf(row, rows, reads);
@@ -47,7 +47,7 @@ function foundIn({ call, request, reads, writes, alters, queries, checks }: Samp
     const substitution = nearest && exchange(reference, nearest.other, references, rows);
     if (!nearest || !substitution?.size) return [];
     const draft: Draft = { start: call, a: { call }, b: { call, substitution } };
-    // A rule such as "one must remain" shows only on the last two.
+    // Also try without the other similar rows: a rule such as "one must remain" can break only on the last two.
     const isNamed = (other: Row) => other === nearest.other || references.some((named) => named.row === other);
     const spare = others.flatMap(({ other, distance }) => (distance === nearest.distance && !isNamed(other) ? (other.id ?? []) : []));
     const lastTwo: Draft = { ...draft, without: (all) => spare.flatMap((id) => all.withId(id) ?? []) };
@@ -58,13 +58,13 @@ function foundIn({ call, request, reads, writes, alters, queries, checks }: Samp
   return groupedBy(found, ({ exchanged }) => exchanged).map(([first]) => first);
 }
 
-/** The other rows of its table: those that the call names, then the newest. */
+/** Returns the rows of the same table to compare with `row`: those in the call's arguments, then the newest. */
 function nearby(row: Row, rows: Rows, references: readonly Reference[]): readonly Row[] {
   const named = references.flatMap((reference) => (reference.row.table === row.table ? [reference.row] : []));
   return [...new Set([...named, ...rows.inTable(row.table).slice(-mostCompared)])].filter((other) => other !== row);
 }
 
-/** What a row belongs to, also through the rows that refer to it: the organization of a user. */
+/** Returns the ids of the parents of `row` and of its children's parents, such as a user's organization through a membership. */
 function contextOf(row: Row, rows: Rows, tables: ReadonlySet<string>): readonly string[] {
   const children = rows.childrenOf(row).filter(({ table }) => tables.has(table));
   return [...new Set([row, ...children.slice(-mostCompared)].flatMap(({ parents }) => [...parents.values()]))].filter(
@@ -72,7 +72,10 @@ function contextOf(row: Row, rows: Rows, tables: ReadonlySet<string>): readonly 
   );
 }
 
-/** The rows that the two refer to go with them. A call that names both, such as an actor and a target, gets each in the place of the other. */
+/**
+ * Builds the substitution that swaps a row with `sibling`, and their parents likewise. If the call refers to both, as actor and target,
+ * they trade places.
+ */
 function exchange(reference: Reference, sibling: Row, references: readonly Reference[], rows: Rows): Substitution {
   const pairs: (readonly [Row | undefined, Row | undefined])[] = [
     [reference.row, sibling],

@@ -1,4 +1,4 @@
-/** Moves a call to the rows of another test. */
+/** Rewrites the arguments of a call (the guest) to refer to the rows of a call from another test (the host). */
 import type { CallEvent } from '../recording';
 import type { RowsOf } from './candidate';
 import { stringsOf } from './literals';
@@ -8,13 +8,13 @@ import type { Substitution } from './substitution';
 
 export interface Transplant {
   readonly substitution: Substitution;
-  /** How much the rows differ from those that the call had. */
+  /** How much the host's rows differ from the guest's original rows. */
   readonly distance: number;
 }
 
 const mostCompared = 20;
 
-/** Undefined if the host has no row of a table in which the guest names one by its id. */
+/** Returns `undefined` if the guest refers by id to a row of a table that is empty in the host's snapshot. */
 export function transplant({ call: guest, reads, alters }: Sample, host: CallEvent, rowsOf: RowsOf): Transplant | undefined {
   const [own, rows] = [rowsOf(guest), rowsOf(host)];
   const references = own.namedBy(guest);
@@ -27,7 +27,7 @@ export function transplant({ call: guest, reads, alters }: Sample, host: CallEve
   const isTaken = (row: Row) => [...partners.values()].includes(row);
   const unlikeness = (from: Row, to: Row) => distanceOf(from, to) + differenceOf(linksOf(from, own, reads), linksOf(to, rows, reads));
 
-  /** The seller of one offer is the seller of the other. */
+  /** Maps `from` to `to`, and their parents recursively: one offer's seller maps to the other offer's seller. */
   const assign = (from: Row, to: Row): void => {
     partners.set(from, to);
     for (const [column, id] of from.parents) {
@@ -38,7 +38,7 @@ export function transplant({ call: guest, reads, alters }: Sample, host: CallEve
 
   let distance = 0;
   for (const { row, column } of [...references].sort((x, y) => Number(alters.has(y.row.table)) - Number(alters.has(x.row.table)))) {
-    // The calls must meet on the row that they change, whatever its state.
+    // For a row that the guest changes, strongly prefer the host's own row whatever its state, or the calls would not conflict.
     const remoteness = (other: Row) => (hosts.includes(other) ? 0 : related.includes(other) ? 1 : 2) * (alters.has(row.table) ? 100 : 1);
     const pool = [...hosts, ...related, ...rows.inTable(row.table).slice(-mostCompared)].filter(({ table }) => table === row.table);
     const partner =
@@ -49,7 +49,7 @@ export function transplant({ call: guest, reads, alters }: Sample, host: CallEve
     assign(row, partner);
   }
 
-  // A token whose hash is stored names a row too, but not one that can be looked up here.
+  // Map tokens by position: a token identifies a row too, but cannot be looked up if only its hash is stored.
   const [tokens = [], hostTokens = []] = [guest, host].map(({ argumentsText }) =>
     stringsOf(argumentsText ?? '').filter((text) => /^[\w+/=.-]{20,}$/.test(text) && !isId(text)),
   );
