@@ -1,4 +1,4 @@
-/** Caches of one node. */
+/** Cachex: caches that are local to a node by default. */
 import type { Functions, Library, Packages } from './library';
 import { localCopy, type PartKind, type When } from './part';
 
@@ -29,10 +29,10 @@ export const functions: Functions = [
   ['Cachex', 'sets expiry', 'expire'],
 ];
 
-/** The options of a cache whose keys are spread over the nodes. */
+/** Matches the options that distribute a cache's keys across nodes. */
 export const routed: When = [{ given: 'router', isNot: 'Cachex.Router.Local' }, { given: 'nodes' }];
 
-/** How a cache is started: by these functions, or as a child with the arguments in a list, `{Cachex, [:users, options]}`. */
+/** The functions that start a cache. A child spec passes their arguments as a list: `{Cachex, [:users, options]}`. */
 export const cacheStart = { module: 'Cachex', functions: ['start', 'start_link', 'child_spec'] };
 
 export const parts: readonly PartKind[] = [

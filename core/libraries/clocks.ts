@@ -1,4 +1,4 @@
-/** The clocks of Elixir and OTP, and what is computed of their times. */
+/** Elixir and OTP functions that read a clock or do arithmetic on timestamps. */
 import type { Functions } from './library';
 
 export const functions: Functions = [

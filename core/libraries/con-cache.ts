@@ -1,4 +1,4 @@
-/** A cache of one node, on ETS. */
+/** ConCache: a node-local cache built on ETS. */
 import type { Functions } from './library';
 
 export const functions: Functions = [

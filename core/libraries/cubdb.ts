@@ -1,4 +1,4 @@
-/** A store of keys and values on the disk of one node. */
+/** CubDB: a key-value store on a node's local disk. */
 import type { Functions } from './library';
 
 const leaves = 'is written to disk';

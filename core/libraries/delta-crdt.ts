@@ -1,4 +1,4 @@
-/** A replicated map that merges. */
+/** DeltaCrdt: a replicated map that merges concurrent writes. */
 import { type Hover, hoverOf } from './hover';
 import type { Functions, Library, Packages } from './library';
 import { merges, type PartKind } from './part';
@@ -56,7 +56,7 @@ export const parts: readonly PartKind[] = [
   },
 ];
 
-/** Modules below `DeltaCrdt` that exist; the first is the only type. */
+/** The modules in the `DeltaCrdt` namespace. `AWLWWMap` is the only CRDT type among them. */
 export const crdtModules: ReadonlySet<string> = new Set([
   'DeltaCrdt.AWLWWMap',
   'DeltaCrdt.AWLWWMap.Dots',
@@ -65,17 +65,20 @@ export const crdtModules: ReadonlySet<string> = new Set([
   'DeltaCrdt.Storage',
 ]);
 
-/** Types that papers and other libraries have, and those that `delta_crdt` had once. */
+/** Matches CRDT type names from papers, other libraries and older versions of `delta_crdt`. */
 export const typeNames =
   /^(?:AWLWWMap|[GP]?NCounter|PNCounter|GCounter|[GPU]Set|TwoPSet|ORSet|ORSWOT|AWSet|RWSet|LWWSet|LWWMap|LWWRegister|MVRegister|ORMap|AWMap|(?:AddWins|RemoveWins|ObservedRemove|Causal|EnableWins|DisableWins)\w*)$/;
 
-/** What `DeltaCrdt.AWLWWMap` can be told through `mutate`, with the number of arguments that each takes. */
+/** Maps operations that `mutate` accepts for `DeltaCrdt.AWLWWMap` to their argument counts. */
 export const mapOperations: ReadonlyMap<string, number> = new Map([
   ['add', 2],
   ['remove', 1],
 ]);
 
-/** A function that adds to a counter in the map. A restarted replica is empty at first, so it must not reuse the key of its node. */
+/**
+ * Returns the source of an Elixir function that increments a counter in the map. Entries are keyed by replica pid: a restarted replica
+ * starts empty, so a key per node would lose the old count.
+ */
 export const addToCounter = (name: string): string =>
   [
     '# Each replica writes only its own key; the node-local lock orders its callers.',
@@ -90,7 +93,7 @@ export const addToCounter = (name: string): string =>
     'end',
   ].join('\n');
 
-/** A function that reads such a counter. */
+/** Returns the source of an Elixir function that sums the entries written by `addToCounter`. */
 export const counterValue = (name: string): string =>
   [`def ${name}(crdt, key) do`, '  Enum.sum(for {{^key, _replica}, count} <- DeltaCrdt.to_map(crdt), do: count)', 'end'].join('\n');
 

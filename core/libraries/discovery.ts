@@ -1,14 +1,14 @@
-/** How libraries find the other nodes, and which name they connect to. */
+/** Node discovery strategies: how each finds other nodes and builds their names. */
 
 export interface Finder {
   readonly library: string;
   readonly mechanism: 'dns' | 'dns-srv' | 'kubernetes-api' | 'multicast' | 'hosts' | 'runners' | 'other';
-  /** The option with what it looks up. */
+  /** The name of the option that holds the lookup target, such as a DNS name or a selector. */
   readonly query?: string;
-  /** The option with the part of the name before the `@`. Without one it uses that of its own node. */
+  /** The name of the option that holds the node name before `@`. If absent, the strategy uses the local node's. */
   readonly basename?: string;
   readonly namespace?: string;
-  /** It connects to `basename@address`, unless its options say otherwise. */
+  /** Whether the strategy connects to `basename@address` by default. */
   readonly byAddress?: true;
   readonly isForKubernetes?: true;
 }
@@ -20,7 +20,7 @@ export const dnsCluster = 'DNSCluster';
 const dnsPoll = 'Cluster.Strategy.DNSPoll';
 export const flame = { pool: 'FLAME.Pool', flyBackend: 'FLAME.FlyBackend' } as const;
 
-/** By module. */
+/** The known discovery strategies, keyed by module name. */
 export const finders: ReadonlyMap<string, Finder> = new Map<string, Finder>([
   [dnsCluster, { library: 'dns_cluster', mechanism: 'dns', query: 'query', byAddress: true }],
   [flame.flyBackend, { library: 'flame', mechanism: 'runners', byAddress: true }],

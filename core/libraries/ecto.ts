@@ -1,4 +1,4 @@
-/** Rows of a database. `Ecto.Repo` stands for each Repo of the project. */
+/** Ecto's database functions. Entries for `Ecto.Repo` apply to every Repo of the project. */
 import type { Functions, Packages } from './library';
 import { needsDatabase, type PartKind } from './part';
 import { postgres } from './postgres';
@@ -18,7 +18,7 @@ export const functions: Functions = [
   ['Ecto.Migrator', 'prepares a command', 'with_repo'],
 ];
 
-/** Modules of query macros, in whose arguments a variable may stand for a row. */
+/** Modules with query macros. A variable in their arguments may be a query binding, like `u` in `from u in User`. */
 export const queryModules = ['Ecto.Query', 'Ash.Query'];
 
 export const pureModules = ['Ecto.Query', 'Ecto.Changeset', 'Decimal'];

@@ -1,4 +1,4 @@
-/** Distributed Erlang itself: its limits, and its nodes, processes and messages. */
+/** Distributed Erlang: its scaling limits, and the built-in functions for nodes, processes and messages. */
 import type { Hover } from './hover';
 import type { Behaviours, Functions, Replacements } from './library';
 import type { PartKind } from './part';
@@ -10,14 +10,14 @@ import { isSize } from './quorum';
  */
 export const fullMeshLimit = 50;
 
-/** Beyond this a full mesh is given up, whatever is tuned: the upper end of what was measured. */
+/** The node count above which no tuning makes a full mesh advisable: the upper end of the measured range. */
 export const fullMeshEnd = 200;
 
 /** How long a node that vanished without closing its connections counts as up: net_ticktime of 60 s and four ticks. */
 export const nodeDownSeconds = { from: 45, to: 75 } as const;
 export const downAfter = `${nodeDownSeconds.from} to ${nodeDownSeconds.to} s`;
 
-/** The links of a full mesh: n(n−1)/2; NaN unless `n` is a size. */
+/** Returns the number of connections in a full mesh of `n` nodes, or NaN if `n` is not a valid cluster size. */
 export function meshConnections(n: number): number {
   return isSize(n) ? (n * (n - 1)) / 2 : Number.NaN;
 }

@@ -21,7 +21,7 @@ export const packages: Packages = { eetcd: { requirement: '~> 0.5', service: 'et
 
 export const lockCalls = /^(?::eetcd_lock\.lock|:eetcd_election\.campaign|EtcdEx\.lock|Consul\.Session\.create)$/;
 
-/** Parts of the requests that take a Kubernetes Lease, a key in Consul or a lock in etcd. */
+/** Matches the URL of a request that acquires a Kubernetes Lease, a Consul key or an etcd lock. */
 export const lockRequests = /coordination\.k8s\.io|[?&]acquire=|\/v3\/(?:lock\/lock|election\/campaign)/;
 
 const competes = 'Competes if the service is reachable';

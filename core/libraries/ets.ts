@@ -1,4 +1,4 @@
-/** What Elixir and OTP keep in the memory or on the disk of one node. */
+/** Node-local storage in Elixir and OTP: ETS, DETS, persistent terms, Registry metadata and files. */
 import type { Functions } from './library';
 import { localCopy, type PartKind } from './part';
 
@@ -24,7 +24,7 @@ export const functions: Functions = [
   ['Registry', 'writes store', 'put_meta', { store: 0, key: 1, value: 2, atomic }],
   [':dets', 'writes store', 'insert insert_new', { value: 1, leaves: 'is written to disk' }],
   ['File', 'writes store', 'write', { value: 1, leaves: 'is written to a file' }],
-  // No module: what summaries call `Map` where it is given the state of a GenServer or an Agent.
+  // `GenServer.State` is a pseudo-module. Summaries use it for `Map` calls on the state of a GenServer or an Agent.
   ['GenServer.State', 'reads cache', 'get fetch has_key?', { store: 0, key: 1 }],
   ['GenServer.State', 'fills cache', 'put put_new', { store: 0, value: 2 }],
   ['GenServer.State', 'clears cache', 'delete drop', { store: 0 }],

@@ -6,7 +6,7 @@ export const functions: Functions = [['Fly.RPC', 'runs on other nodes', 'rpc rpc
 
 const needsNode = 'Fails if that node is on the other side';
 
-/** `Fly.Repo` does this outside the primary region. A review also finds it in plain remote calls. */
+/** Database writes forwarded to another node, by `Fly.Repo` outside the primary region or by an ordinary remote call. */
 export const remoteWrites: PartKind = {
   id: 'remote-write',
   heading: 'Database writes sent to another node',

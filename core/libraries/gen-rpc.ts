@@ -1,4 +1,4 @@
-/** Remote calls over connections of their own. Read from the source of EMQX's fork, version 3.6.0. */
+/** gen_rpc: remote calls over dedicated connections. Based on the source of EMQX's fork, version 3.6.0. */
 import { functionsOf, type Hover } from './hover';
 import type { Functions, Packages } from './library';
 import type { PartKind } from './part';
@@ -6,7 +6,7 @@ import type { PartKind } from './part';
 export const packages: Packages = { gen_rpc: { cluster: true } };
 
 export const functions: Functions = [
-  // Unlike that of `:rpc`, a call to another node has a timeout by default.
+  // Unlike `:rpc.call`, `:gen_rpc.call` to another node has a default timeout.
   [':gen_rpc', 'runs on other nodes', 'call', { node: 0, runs: 1, waits: true, badrpc: true, remotePids: true }],
   [':gen_rpc', 'runs on other nodes', 'cast ordered_cast async_call', { node: 0, runs: 1 }],
   [':gen_rpc', 'runs on other nodes', 'multicall', { runs: 1, waits: true, endless: [3, 4], optionalNodes: true, failures: 'pair' }],

@@ -1,4 +1,4 @@
-/** Names and locks of OTP for all connected nodes. */
+/** OTP's `:global`: process names and locks shared by all connected nodes. */
 import { etcd } from './etcd';
 import { functionsOf, type Hover, hoverOf } from './hover';
 import type { Functions, Library, Replacements } from './library';
@@ -36,7 +36,7 @@ const nameHover = hoverOf(
   'global-singleton-no-takeover',
 );
 
-/** What `:global` does with two processes of one name when the sides meet, by resolver. */
+/** Describes how each built-in resolver handles a name conflict after a partition heals. */
 const resolvers: Readonly<Record<string, string>> = {
   random_exit_name: global.partition.heal,
   random_notify_name:

@@ -1,4 +1,4 @@
-/** libring and ex_hash_ring. */
+/** Consistent hashing libraries: libring and ex_hash_ring. */
 import type { Functions, Packages } from './library';
 
 export const functions: Functions = ['HashRing', 'HashRing.Managed', 'ExHashRing.Ring'].map((ring) => [

@@ -1,4 +1,4 @@
-/** One child for the whole cluster, on `:global`. */
+/** Highlander: runs a child as a cluster-wide singleton, using `:global`. */
 import { type Hover, hoverOf } from './hover';
 import type { Functions, Library, Packages } from './library';
 import { copyPerSide, needsDatabase, type PartKind } from './part';

@@ -1,4 +1,4 @@
-/** A registry and a supervisor over several nodes. */
+/** Horde: a distributed registry and supervisor. */
 import { type Hover, hoverOf } from './hover';
 import type { Behaviours, Functions, Library, Packages, Replacements } from './library';
 import { copyPerSide, namePerSide, type PartKind } from './part';
@@ -54,7 +54,7 @@ export const functions: Functions = [
 
 export const packages: Packages = { horde: { cluster: true, version: '0.10.0', requirement: '~> 0.10', recoversInMs: 20_000 } };
 
-/** What sets the members after the start. */
+/** Names in the source that indicate that Horde's members are set after startup. */
 export const joining = ['set_members', 'join_hordes', 'NodeListener'];
 
 const withoutMembers: PartKind['cases'] = [
@@ -121,13 +121,13 @@ export const behaviours: Behaviours = { 'Horde.DynamicSupervisor': { callbacks: 
 const common = ['name', 'members', 'delta_crdt_options', 'distribution_strategy'];
 const ofSupervisors = ['max_restarts', 'max_seconds', 'max_children', 'extra_arguments'];
 
-/** Options that are read, by module; the first is required. */
+/** The options that each Horde module accepts. The first in each list is required. */
 export const hordeOptions: ReadonlyMap<string, readonly string[]> = new Map([
   ['Horde.Registry', ['keys', ...common, 'listeners', 'meta']],
   ['Horde.DynamicSupervisor', ['strategy', ...common, 'process_redistribution', 'proxy_message_ttl', ...ofSupervisors]],
 ]);
 
-/** Options that similar modules have, with what to do instead. */
+/** Options of similar modules that Horde ignores, each with advice. */
 export const ignoredOptions: Readonly<Record<string, string>> = {
   partitions: 'Horde has no partitions: remove it.',
   shutdown: 'Set it in the child specification of the Horde, or in `delta_crdt_options`.',

@@ -1,26 +1,29 @@
-/** What a hover tells of a function. Facts hold for OTP 25 to 28 and the versions that the libraries name. */
+/** Editor hovers on how library functions behave in a partition. They hold for OTP 25 to 28 and the versions in the library files. */
 
 import type { Library } from './library';
 import type { PartKind, When } from './part';
 
 export interface Hover {
-  /** `Module.function`, of any arity. With `child_spec` it is shown on the child `{Module, options}`, too. */
+  /** `Module.function` names, of any arity. Listing `child_spec` also shows the hover on `{Module, options}` children. */
   readonly functions: readonly string[];
-  /** What happens while the network is split, and what once it is whole again: a line each, Markdown. */
+  /** The behaviour during a partition (`split`) and after it (`heal`), each as one line of Markdown. */
   readonly split: string;
   readonly heal: string;
-  /** Rules that look for its mistakes, the closest first. */
+  /** Ids of the rules that detect misuse of these functions, most relevant first. */
   readonly rules: readonly string[];
-  /** Where it is documented, for one that no rule is about. */
+  /** A documentation URL, for hovers without rules. */
   readonly reference?: string;
-  /** Of several hovers of a function, one whose condition holds is shown; else the first for a kind of part that the call is about. */
+  /**
+   * If a function has several hovers, one whose `when` holds wins. Otherwise the first whose `part` (a `PartKind` id) matches the call is
+   * shown.
+   */
   readonly when?: When;
   readonly part?: string;
 }
 
 export const functionsOf = (module: string, names: string): readonly string[] => names.split(' ').map((name) => `${module}.${name}`);
 
-/** A hover in the words of the library, or of one kind of its parts. */
+/** Builds a hover from the partition texts of a library or a `PartKind`. `names` is space-separated. */
 export function hoverOf(about: Library | PartKind, module: string, names: string, ...rules: string[]): Hover {
   const { majority, minority, heal } = about.partition;
   const split = majority === minority ? majority : `Majority side: ${majority} Minority side: ${minority}`;
@@ -35,6 +38,6 @@ export function hoverOf(about: Library | PartKind, module: string, names: string
   };
 }
 
-/** The same for a kind of part and each of its variants: the one that the project has is shown. */
+/** Builds a hover for the kind and for each of its variants. The editor shows the one that matches the project. */
 export const hoversOf = (kind: PartKind, module: string, names: string, ...rules: string[]): readonly Hover[] =>
   [kind, ...(kind.variants ?? [])].map((each) => hoverOf(each, module, names, ...rules));

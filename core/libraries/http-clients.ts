@@ -1,4 +1,4 @@
-/** HTTP clients: the requests that may change something. */
+/** HTTP client functions whose requests may have side effects. */
 import type { Functions, Packages } from './library';
 
 export const functions: Functions = [

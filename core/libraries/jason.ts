@@ -1,4 +1,4 @@
-/** JSON. */
+/** JSON libraries: Jason and Poison. */
 
 import type { Functions, Packages } from './library';
 

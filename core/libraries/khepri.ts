@@ -1,4 +1,4 @@
-/** A replicated tree on `:ra`. */
+/** Khepri: a replicated tree database built on `:ra`. */
 import { type Hover, hoverOf } from './hover';
 import type { Functions, Library, Packages } from './library';
 import { needsMajority, type PartKind } from './part';

@@ -1,4 +1,4 @@
-/** The kinds of distributed parts that a review knows: those of the libraries, and what a project decides by itself. */
+/** The kinds of distributed components that a review recognises: those declared by libraries, plus custom elections and quorums. */
 import { functionsThat, modulesThat, usedCaches } from './functions';
 import { libraries } from './index';
 import { oban } from './oban';
@@ -6,7 +6,7 @@ import { type PartKind, purposes, type Trace } from './part';
 import { advisoryLock } from './postgres';
 import { ra } from './ra';
 
-/** What keeps a single holder, or a single run, through a partition. */
+/** Libraries that guarantee a single lock holder or a single job run during a partition. */
 export const singleHolders = [advisoryLock, oban, ra];
 
 const decision: PartKind = {
@@ -27,7 +27,7 @@ const decision: PartKind = {
 const written = libraries.flatMap(({ parts = [] }) => parts);
 const traces = written.flatMap(({ found = [] }) => found);
 
-/** What follows from the rows of `functions`, unless a library shows it under a heading of its own. */
+/** Detection patterns derived from the `functions` tables, by kind id. Omits calls and children that a library's `parts` already list. */
 const implied: Readonly<Record<string, readonly Trace[]>> = {
   'remote-call': [{ calls: functionsThat('runs on other nodes').filter((name) => !traces.some(({ calls }) => calls?.includes(name))) }],
   'local-cache': [
@@ -41,13 +41,13 @@ const implied: Readonly<Record<string, readonly Trace[]>> = {
   ],
 };
 
-/** Each with all ways to find it. */
+/** The libraries' kinds, with the derived detection patterns added to `found`. */
 export const declaredKinds: readonly PartKind[] = written.map((kind) => ({
   ...kind,
   found: [...(kind.found ?? []), ...(implied[kind.id] ?? [])],
 }));
 
-/** With their variants, in the order in which a review shows them. */
+/** All kinds and their variants, in the order in which a review shows them. */
 export const partKinds: readonly PartKind[] = [decision, ...written.flatMap((kind) => [...(kind.variants ?? []), kind])]
   .map((kind) => (kind.consistency === 'one-per-side' ? { alternatives: singleHolders, ...kind } : kind))
   .sort((a, b) => purposes.indexOf(a.purpose) - purposes.indexOf(b.purpose));

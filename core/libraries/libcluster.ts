@@ -1,25 +1,25 @@
-/** libcluster 3: its strategies, what they read of their configuration, and what people write instead. */
+/** libcluster 3: its strategies, their configuration keys, and common mistakes in both. */
 import type { Packages } from './library';
 
-/** What a strategy reads of its `config:`; every other key is ignored. */
+/** The `config:` keys that a strategy reads. The strategy ignores all other keys. */
 export interface Strategy {
   readonly required: readonly string[];
   readonly optional: readonly string[];
-  /** What happens at start without a required key: most strategies crash, some do nothing. */
+  /** The strategy's behaviour at startup if a required key is missing. */
   readonly without: 'crash' | 'nothing';
-  /** Values that a key may have; any other crashes. */
+  /** The allowed values per key. Any other value crashes the strategy. */
   readonly values?: Readonly<Record<string, readonly string[]>>;
-  /** Keys of other strategies, other versions and the documentation, by what this strategy calls them. */
+  /** Maps a wrong key (copied from another strategy, another version or the docs) to the key that this strategy reads. */
   readonly renamed: Readonly<Record<string, string>>;
-  /** The package that has it, unless that is libcluster. */
+  /** The package that provides the strategy, if not libcluster. */
   readonly package?: string;
-  /** A key that it discards, and the keys of which it needs one instead. */
+  /** A key that the strategy discards. One of the `instead` keys is needed in its place. */
   readonly discarded?: { readonly key: string; readonly instead: readonly string[]; readonly advice: string };
 }
 
 const interval = { poll_interval: 'polling_interval', polling_timeout: 'polling_interval', interval: 'polling_interval' } as const;
 
-/** What the strategies for a headless service of Kubernetes are given by mistake. */
+/** Maps wrong keys to the correct ones, for the strategies that use a Kubernetes headless service. */
 const headlessService = {
   ...interval,
   service_name: 'service',
@@ -29,7 +29,7 @@ const headlessService = {
   kubernetes_node_basename: 'application_name',
 } as const;
 
-/** By the full name of their module. */
+/** libcluster's built-in strategies, keyed by full module name. */
 export const strategies: ReadonlyMap<string, Strategy> = new Map<string, Strategy>([
   [
     'Cluster.Strategy.Epmd',
@@ -162,19 +162,19 @@ const postgres: Strategy = {
   },
 };
 
-/** A strategy of libcluster or of libcluster_postgres, which before 0.2 has no defaults for the connection. */
+/** Looks up a strategy of libcluster or libcluster_postgres. Before 0.2, the latter requires all connection options. */
 export function strategyNamed(name: string, exactVersionOf: (name: string) => string | undefined): Strategy | undefined {
   if (name !== 'LibclusterPostgres.Strategy') return strategies.get(name);
   return exactVersionOf('libcluster_postgres')?.startsWith('0.1.') ? { ...postgres, required: postgresConnection } : postgres;
 }
 
-/** What libcluster itself reads of a topology; every other key is ignored. */
+/** The topology keys that libcluster reads. It ignores all others. */
 export const topologyKeys: readonly string[] = ['strategy', 'config', 'connect', 'disconnect', 'list_nodes'];
 
 /** Strategies of other packages that live in libcluster's namespace. */
 export const foreignStrategies: ReadonlySet<string> = new Set(['Cluster.Strategy.Consul']);
 
-/** Names of strategies that never existed, and the one that does what they promise. */
+/** Maps strategy names that never existed to the real strategy that was probably meant. */
 export const inventedStrategies: ReadonlyMap<string, string> = new Map([
   ['Cluster.Strategy.DNS', 'Cluster.Strategy.DNSPoll'],
   ['Cluster.Strategy.Dns', 'Cluster.Strategy.DNSPoll'],
@@ -194,7 +194,7 @@ export const inventedStrategies: ReadonlyMap<string, string> = new Map([
   ['Cluster.Strategy.UDP', 'Cluster.Strategy.Gossip'],
 ]);
 
-/** Functions that make, break and list connections, with their arities, of the modules that topologies name. */
+/** The arities of functions that a topology may name as `connect`, `disconnect` or `list_nodes`, by module. */
 export const connectionFunctions: Readonly<Record<string, Readonly<Record<string, readonly number[]>>>> = {
   ':net_kernel': { connect_node: [1], hidden_connect_node: [1], disconnect: [1], async_disconnect: [1], nodes_info: [0] },
   ':erlang': { disconnect_node: [1], nodes: [0, 1, 2], node: [0, 1], monitor_node: [2, 3], setnode: [2, 3] },
@@ -210,11 +210,11 @@ export const packages: Packages = {
   'libcluster_*': { cluster: true, discovery: 'by topologies' },
 };
 
-/** Strategies that connect to `name@address`: they find addresses, and are told the name. */
+/** Matches strategies that discover addresses and connect to `basename@address`, with a configured basename. */
 export const byAddress = /^Cluster\.Strategy\.(?:Kubernetes(?:\.DNS|\.DNSSRV)?|DNSPoll|Rancher)$/;
 export const baseNames: readonly string[] = ['node_basename', 'kubernetes_node_basename', 'application_name'];
 
-/** Strategies that disconnect the nodes which one answer of the name service leaves out. */
+/** Matches strategies that disconnect a node as soon as one DNS response omits it. */
 export const pruning = /^Cluster\.Strategy\.(?:DNSPoll|Kubernetes\.DNS|Kubernetes\.DNSSRV)$/;
 
 export function isStrategy(module: string): boolean {
@@ -224,7 +224,7 @@ export function isStrategy(module: string): boolean {
   );
 }
 
-/** The functions of a topology: how many arguments libcluster appends, and what it calls by default. */
+/** A topology's MFA options: the number of arguments that libcluster appends to each, and its default. */
 export const functionKeys = [
   { key: 'connect', appended: 1, usual: '{:net_kernel, :connect_node, []}' },
   { key: 'disconnect', appended: 1, usual: '{:erlang, :disconnect_node, []}' },
@@ -240,7 +240,10 @@ export const byHosts = /\.Epmd$/;
 export const strategyBehaviour = 'Cluster.Strategy';
 export const gossip = 'Cluster.Strategy.Gossip';
 
-/** The channel is the cookie unless `option` names one. `limit` is in bytes, and before `quotedSince` `NOTIFY` gets it without quotes. */
+/**
+ * The notification channel of libcluster_postgres, which defaults to the cookie unless `option` is set. `limit` is its maximum length in
+ * bytes. Versions before `quotedSince` pass it to `NOTIFY` unquoted.
+ */
 export const postgresChannel = {
   package: 'libcluster_postgres',
   strategy: 'LibclusterPostgres.Strategy',
@@ -249,5 +252,4 @@ export const postgresChannel = {
   quotedSince: '0.2.0',
 } as const;
 
-/** The last part of a built-in strategy, and any other in full. */
 export const shortStrategy = (module: string): string => module.replace(/^Cluster\.Strategy\./, '');

@@ -1,29 +1,31 @@
-/** What the file of a library may export. Types only. */
 import type { Hover } from './hover';
 import type { Behaviours, Functions, Packages, Replacements } from './library';
 import type { PartKind } from './part';
 
-/** What a file of this folder may export, beside a `Library`. `npm run generate` lists each file that exports one of these. */
+/** The exports that a library file may have, besides a `Library`. `npm run generate` registers each file that has any of them. */
 export interface LibraryFile {
   readonly functions?: Functions;
   readonly hovers?: readonly Hover[];
-  /** What a review shows. Local caches and remote calls are shown without this. */
+  /** The kinds of components that a review reports. Local caches and remote calls are derived from `functions` and need no entry. */
   readonly parts?: readonly PartKind[];
-  /** Of a cache that a module uses with an `adapter:`, those that keep the entries on one node. */
+  /** For a cache defined with `use …, adapter: …`: the adapters that keep entries on one node. */
   readonly localAdapters?: readonly string[];
   readonly packages?: Packages;
-  /** What to call in place of functions that many believe to exist, or that existed once. */
+  /** Maps a function that never existed, or was removed, to advice on what to call instead. */
   readonly instead?: Readonly<Record<string, string>>;
   readonly replacements?: Replacements;
-  /** By module of the library, what projects call their modules that have its functions. */
+  /** Maps a library module to the naming convention of project modules that have its functions: `Ecto.Repo` to `/Repo$/`. */
   readonly usualNames?: Readonly<Record<string, RegExp>>;
   readonly behaviours?: Behaviours;
-  /** By callback, the parameter that comes from outside; with `key`, only that field of it. */
+  /** Maps a callback to the parameter that carries external input. With `key`, only that field of the parameter does. */
   readonly inputs?: Readonly<Record<string, { index: number; from: 'socket' | 'request' | 'queue'; key?: string }>>;
   /** Modules that only compute values. Summaries leave their calls out. */
   readonly pureModules?: readonly string[];
-  /** Stores whose lost updates a rule of their own reports. */
+  /** Stores that have a dedicated rule for lost updates. */
   readonly storesWithOwnRule?: readonly string[];
-  /** By plug or child, where it keeps sessions on one node: with this `store:`, or `unless` an option or setting (`below` a key) is there. */
+  /**
+   * Plugs and children that can keep sessions on one node. They do so if their `store:` option equals `store`, or if none of the `unless`
+   * options or settings is given. `below` is the key that those settings are nested under.
+   */
   readonly sessions?: Readonly<Record<string, { advice: string; store?: string; unless?: readonly string[]; below?: string }>>;
 }

@@ -1,88 +1,89 @@
-/** What the file of a library may say. Types only. */
+/** The types with which the files in this folder describe libraries. */
 
-/** What is known of a library or a service that clusters are built on. Hovers, reviews and decisions read it. */
+/** Describes a library or service that clusters are built on, for hovers, reviews and design decisions. */
 export interface Library {
-  /** As in a heading: `Raft with :ra`. */
+  /** The display name, such as `Raft with :ra`. */
   readonly name: string;
-  /** What each side has while the network is split, and what happens afterwards. */
+  /** The behaviour on each side of a partition, and after it heals. */
   readonly partition: { readonly majority: string; readonly minority: string; readonly heal: string };
-  /** Without these it does not do what it promises. */
+  /** Prerequisites for the library's guarantees. */
   readonly needs: readonly string[];
   readonly references: readonly string[];
 }
 
-/** By their names in `mix.exs`, separated by spaces. `*` at the end stands for any text. */
+/** Each key is a space-separated list of package names, as in `mix.exs`. A trailing `*` is a wildcard. */
 export type Packages = Readonly<Record<string, Package>>;
 
 export interface Package {
-  /** It is there to talk to other nodes: a project that has it is a cluster. */
+  /** Whether depending on the package implies that the project runs as a cluster. */
   readonly cluster?: true;
-  /** The version that this file describes, and the versions that generated code asks for. */
+  /** `version` is the release that the library file describes. `requirement` is the version range for generated code. */
   readonly version?: string;
   readonly requirement?: string;
-  /** From this version up to `version`, none exports a function that `exports.tsv` lacks. Without it, only the listed versions are known. */
+  /** `exports.tsv` covers every function of the releases from this one up to `version`. If absent, only the listed versions are known. */
   readonly exportsSince?: string;
-  /** It finds nodes, or it replaces distributed Erlang and is called so. */
+  /** `discovery` is set if the package finds other nodes. `transport` is its display name if it replaces distributed Erlang. */
   readonly discovery?: 'by itself' | 'by topologies';
   readonly transport?: string;
-  /** For a drill: how long it may take to recover from a fault, how long after a boot it begins to work, and how far apart nodes must boot. */
+  /** Drill timings: the time allowed to recover from a fault, the warm-up time after a boot, and the required gap between node boots. */
   readonly recoversInMs?: number;
   readonly warmsUpInMs?: number;
   readonly bootsApartMs?: number;
-  /** These times hold only for a project whose code matches this. */
+  /** The drill timings apply only if the project's source matches this pattern. */
   readonly waitsOnlyWith?: RegExp;
-  /** What a project that has it runs beside its nodes. */
+  /** The external service that a project with this package runs. */
   readonly service?: 'postgres' | 'store' | 'redis' | 'etcd' | 'kafka';
 }
 
-/** By the module that `use` or `@behaviour` names. */
+/** Keyed by the module named in `use` or `@behaviour`. */
 export type Behaviours = Readonly<Record<string, Behaviour>>;
 
 export interface Behaviour {
   /** Separated by spaces: `init/1 handle_call/3`. */
   readonly callbacks: string;
-  /** They run in one process, which keeps its state in their last argument. */
+  /** Whether the callbacks run in a single process and receive its state as their last argument. */
   readonly isProcess?: true;
-  /** Its module has `call` and `stop`, which exit like those of `GenServer`. */
+  /** Whether the behaviour's module has `call` and `stop` functions that exit like those of `GenServer`. */
   readonly isServer?: true;
-  /** Many processes run them at once: one for each `request`, `job`, … that ends with it, or a `pool` that stays. */
+  /** Set if many processes run the callbacks concurrently: a short-lived one per `request`, `job` and so on, or a long-lived `pool`. */
   readonly per?: string;
-  /** `use MyAppWeb, :live_view` brings it too. */
+  /** The `use` argument that also adopts the behaviour: `live_view` in `use MyAppWeb, :live_view`. */
   readonly usedAs?: string;
-  /** Any function counts as a callback that takes this struct, or a variable of this name. */
+  /** A function also counts as a callback if a parameter matches this struct or has this variable name. */
   readonly takes?: { readonly struct: string; readonly variable: string };
-  /** So does any public function of this arity in its module. */
+  /** Every public function of this arity in an implementing module also counts as a callback. */
   readonly anyOfArity?: number;
 }
 
 /**
- * Names are separated by spaces, and each also stands for itself with `!`. `join` holds for any arity, `join/3` for one; the first row that fits
- * counts. A child `{Module, options}` counts as `start_link`. Where a project says `use Nebulex.Cache`, the row holds for the module that says so.
+ * A table of library functions. `names` is space-separated, and each name also covers its `!` variant. `join` matches any arity and
+ * `join/3` only one. The first matching row wins. A child `{Module, options}` counts as `start_link`. Rows for a module such as
+ * `Nebulex.Cache` apply to the project modules that `use` it.
  */
 export type Functions = readonly (readonly [module: string, does: Doing, names: string, how?: Omit<LibraryFunction, 'does'>])[];
 
 export type Doing =
   | `${'reads' | 'inserts' | 'changes' | 'declares'} rows`
   | 'transaction'
-  /** Runs the function that it is given for one caller at a time. */
+  /** Runs its function argument under mutual exclusion. */
   | 'isolates'
   | 'takes lock'
-  /** A cache holds copies that each node keeps for itself; a store holds the data itself. */
+  /** A cache holds per-node copies of data. A store is the source of truth. */
   | `${'starts' | 'reads' | 'fills' | 'clears'} cache`
   | `${'reads' | 'writes' | 'deletes from' | 'empties' | 'creates'} store`
   | `tells ${'all nodes' | 'one node'}`
   | 'listens'
   | 'stops listening'
   | 'runs on other nodes'
-  /** Anything else that only makes sense with other nodes. */
+  /** Any other operation that only makes sense in a cluster. */
   | 'needs a cluster'
   | `${'lists' | 'monitors' | 'spreads work over'} nodes`
   | 'reads request'
-  /** In the whole cluster. Its module counts as a registry in `{:via, module, name}`. */
+  /** Registers a name cluster-wide. The function's module counts as a registry in `{:via, module, name}`. */
   | 'registers name'
-  /** Its answer may hold processes of any node. */
+  /** Returns a value that may contain pids from any node. */
   | 'finds processes'
-  /** Runs the child that it is given on one node of the cluster. */
+  /** Runs the given child on one node of the cluster. */
   | 'starts singleton'
   /** Like `DynamicSupervisor.start_child/2`: the second argument is the child. */
   | 'starts child'
@@ -92,110 +93,122 @@ export type Doing =
   | 'sends mail'
   | 'inserts job'
   | 'sets expiry'
-  /** Like `Map.put/3`. */
+  /** Sets a field of a map or struct, like `Map.put/3`. */
   | 'sets field'
-  /** Answers its argument as text or bytes. */
+  /** Serialises its argument to text or bytes. */
   | 'encodes'
   | 'decodes'
-  /** Only needed where no application runs: `bin/shop eval Shop.Release.migrate`. */
+  /** Does setup that is only needed when the application is not running, as in `bin/shop eval Shop.Release.migrate`. */
   | 'prepares a command'
   | 'sends'
   | 'repeats'
   | 'another process'
   | 'calls a server'
-  /** Changes something there, and waits for the answer. */
+  /** Sends a request with side effects to an external system, and waits for the response. */
   | 'asks another system'
   | `reads ${'wall' | 'monotonic'} clock`
   | `${'converts' | 'shifts' | 'subtracts'} time`;
 
-/** A number is the index of an argument, from 0. A rule that needs what is left out says nothing about the function. */
+/**
+ * Describes a library function. Properties of type `number` are zero-based argument indexes. A rule skips the function if a property that
+ * it needs is missing.
+ */
 export interface LibraryFunction {
   readonly does: Doing;
-  /** The row is for older versions of a package. It wins where the project has such a one, or where no other row has the arity. */
+  /** Limits the entry to package versions older than this. The entry is also used if no other matches the call's arity. */
   readonly before?: readonly [name: string, version: string];
-  /** It neither isolates nor needs a cluster where its first argument is one of these atoms. */
+  /** `isolates` and `needs a cluster` do not apply if the first argument is one of these atoms. */
   readonly notFor?: readonly string[];
-  /** It queries or commands the Raft state machine that its first argument names. */
+  /** Whether the function sends a query or command to the Raft state machine named by its first argument. */
   readonly raft?: true;
-  /** The list of the voters that it starts. */
+  /** The argument that lists the voters to start. */
   readonly members?: number;
 
-  /** The cache or store; absent where the module itself is one. */
+  /** The argument that names the cache or store. Absent if the module itself is the store. */
   readonly store?: number;
   readonly key?: number;
-  /** What is kept or sent, or the function that makes it. */
+  /** The argument that holds the stored or sent value, or the function that computes it. */
   readonly value?: number;
-  /** It fills the cache only where the key, the argument before `value`, has no entry. */
+  /** Whether the function fills the cache only on a miss. The key is the argument before `value`. */
   readonly onMiss?: true;
-  /** It overwrites the value of `key`. This is what to use in place of a read and this write. */
+  /** Set if the function overwrites the value at `key`: the atomic alternative to recommend for a read followed by this write. */
   readonly atomic?: string;
-  /** It is mostly written once, while the system starts. */
+  /** Whether the store is typically written only once, at startup. */
   readonly settled?: true;
-  /** Where the arguments from `key` or `value` on leave the VM: `is written to disk`. Broadcasts and remote calls need not say. */
+  /**
+   * A phrase for how the arguments from `key` or `value` onwards leave the VM: `is written to disk`. Not needed for broadcasts and remote
+   * calls.
+   */
   readonly leaves?: string;
-  /** The arguments behind `value` stay here. */
+  /** Whether the arguments after `value` stay in the VM. */
   readonly onlyValue?: true;
-  /** Its `value` is a command, `[verb, key, …]`: the verbs that read the key, and of those that overwrite it the index of the new value. */
+  /**
+   * Set if `value` is a command, `[verb, key, …]`. `reads` lists the verbs that read the key. `writes` maps each verb that overwrites it to
+   * the index of the new value.
+   */
   readonly commands?: { readonly reads: readonly string[]; readonly writes: Readonly<Record<string, number>> };
 
-  /** It only describes work that runs later. */
+  /** Whether the function only builds an operation that runs later, as `Ecto.Multi` does. */
   readonly deferred?: true;
-  /** Doing it twice is mostly as good as once. */
+  /** Whether repeating the call is usually harmless. */
   readonly idempotent?: true;
-  /** The unit of its answer where none is given, unless that is `second`. */
+  /** The default time unit of the result, if not `second`. */
   readonly unit?: string;
 
-  /** It answers one row; without `!`, `nil` where there is none. */
+  /** Whether the function returns a single row. The variant without `!` returns `nil` if there is none. */
   readonly oneRow?: true;
 
   readonly topic?: number;
-  /** Subscribers get a struct whose `event` is the `value`. */
+  /** Whether subscribers receive a struct whose `event` field is the `value` argument. */
   readonly isEvent?: true;
-  /** The function of the same module that tells this node only. */
+  /** The function in the same module that broadcasts only on the local node. */
   readonly locally?: string;
 
-  /** The name that is registered, its process unless that is the caller, and what decides between two processes of one name. */
+  /** The arguments of a registration: the name, the process (absent if it is the caller), and the conflict resolver. */
   readonly name?: number;
   readonly process?: number;
   readonly resolver?: number;
-  /** A `use` imports it, so its calls name no module. */
+  /** Whether `use` imports the function, so that calls to it are unqualified. */
   readonly isImported?: true;
-  /** The answer where another process has the name, in Elixir. */
+  /** The return value, as Elixir source, when the name is already registered. */
   readonly taken?: string;
   /** The library starts the process again on another node when its node goes away. */
   readonly takesOver?: true;
-  /** Its users look a name up first, and resolve conflicts themselves. */
+  /** Whether callers are expected to look a name up first and to resolve conflicts themselves. */
   readonly guarded?: true;
-  /** It looks up one name, its last argument, and answers this where nobody has it: `:undefined`, `nil`, `[]`. */
+  /** Set if the function looks up the name in its last argument: the result for an unregistered name (`:undefined`, `nil` or `[]`). */
   readonly absent?: 'undefined' | 'nil' | 'empty';
-  /** It answers the nodes or members that can be seen from here. */
+  /** Set if the function returns the nodes or members visible to the caller: whether the result includes the local node. */
   readonly visible?: 'with this node' | 'others';
-  /** Atoms that add this node to `others`, as an argument or in a list. */
+  /** Atoms that make an `others` result include the local node, when passed directly or in a list. */
   readonly selfWith?: readonly string[];
 
-  /** The node, where it runs on one. */
+  /** The argument that names the target node of a single-node call. */
   readonly node?: number;
-  /** What runs there: a function, or a module that a name and arguments follow. */
+  /** The argument that holds the code to run remotely: a function, or the module of `module, function, args`. */
   readonly runs?: number;
-  /** It waits for the answer of another node. */
+  /** Whether the call blocks until another node replies. */
   readonly waits?: true;
-  /** The arities that wait without a time limit. */
+  /** The arities that wait without a timeout. */
   readonly endless?: readonly number[];
   /** The arities whose last argument is a timeout or a map of options, in which `timeout` defaults to `:infinity`. */
   readonly timeoutInOptions?: readonly number[];
-  /** The nodes, its first argument, may be left out: then the same arity ends with a timeout. */
+  /** Whether the leading node list may be omitted. A call of the same arity then ends with a timeout instead. */
   readonly optionalNodes?: true;
-  /** How a call to many nodes tells who failed: `{replies, bad_nodes}`, or a list with `{:ok, value}` or a failure for each. */
+  /** How a multi-node call reports failures: as `{replies, bad_nodes}`, or as a list with `{:ok, value}` or an error per node. */
   readonly failures?: 'pair' | 'list';
-  /** It answers `{:badrpc, reason}` where it fails. */
+  /** Whether the function returns `{:badrpc, reason}` on failure. */
   readonly badrpc?: true;
-  /** It finds processes of other nodes only where an argument is this atom. */
+  /** The function returns remote pids only if one of its arguments is this atom. */
   readonly remoteWith?: string;
-  /** Beside what it does, it answers like one that finds processes. */
+  /** Whether the result may contain remote pids, although `does` is not `finds processes`. */
   readonly remotePids?: true;
-  /** What runs in the server that is called by the name of its module; the message stands behind that name. */
+  /** The callback that the call triggers in a server addressed by its module name. The message is the argument after that name. */
   readonly callback?: 'handle_call' | 'handle_cast';
 }
 
-/** For a function that does not exist: the call to make instead, with its arguments as `$1`, `$2`, and what the user has to check, if anything. */
+/**
+ * Replacements for functions that do not exist. In `call`, `$1` and `$2` are the original arguments. `note` is for anything the user must
+ * check.
+ */
 export type Replacements = readonly (readonly [invented: string, call: string, note?: string])[];

@@ -1,4 +1,4 @@
-/** `Swoosh.Mailer` stands for each mailer of the project, also one of Bamboo. */
+/** Mail delivery. Entries for `Swoosh.Mailer` apply to every mailer of the project, including Bamboo mailers. */
 
 import type { Functions } from './library';
 

@@ -1,4 +1,4 @@
-/** Tables of OTP’s own database, copied to several nodes. */
+/** Mnesia: OTP's database, with tables replicated across nodes. */
 import { functionsOf, type Hover, hoverOf } from './hover';
 import { khepri } from './khepri';
 import type { Functions, Library } from './library';
@@ -31,7 +31,7 @@ export const mnesiaMajority: Library = {
   references: ['https://www.erlang.org/doc/apps/mnesia/mnesia.html', 'https://github.com/rabbitmq/rabbitmq-server/issues/1841'],
 };
 
-/** These run a function without a transaction. */
+/** Mnesia activity types that run without a transaction. */
 export const dirtyActivities = ['async_dirty', 'sync_dirty', 'ets'];
 
 export const functions: Functions = [
@@ -77,7 +77,7 @@ const copied: PartKind = {
   alternatives: [postgres, khepri, mnesiaMajority],
 };
 
-/** Libraries that mend the tables after a partition. */
+/** Libraries that reconcile Mnesia tables after a partition. */
 export const healers = ['Unsplit', 'unsplit', 'Reunion', 'reunion', 'Pow.Store.Backend.MnesiaCache.Unsplit'];
 
 const healed: PartKind = {
@@ -174,9 +174,8 @@ export const storesWithOwnRule = [':mnesia', 'Memento.Query'];
 
 export const waitForTables = ':mnesia.wait_for_tables';
 
-/** The first argument of these is a list of nodes, and so is the second of `changeConfig` with `:extra_db_nodes`. */
+/** Functions whose first argument is a node list. `changeConfig` takes one as its second, after `:extra_db_nodes`. */
 export const schemaFunctions: readonly string[] = [':mnesia.create_schema', ':mnesia.delete_schema'];
 export const changeConfig = ':mnesia.change_config';
 
-/** Whether a function, by its full name, is Mnesia's own. */
 export const isOfMnesia = (name: string): boolean => name.startsWith(':mnesia.');

@@ -1,4 +1,4 @@
-/** Locks between processes. */
+/** The `mutex` package: locks between processes. */
 import type { Functions } from './library';
 
 export const functions: Functions = [

@@ -1,4 +1,4 @@
-/** Caches whose keys are spread over the nodes. */
+/** Nebulex: local, partitioned and replicated caches. */
 import { routed } from './cachex';
 import type { Functions, Library, Packages } from './library';
 import type { PartKind, Trace } from './part';

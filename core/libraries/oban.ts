@@ -1,4 +1,4 @@
-/** Jobs in the database. */
+/** Oban: a job queue stored in the database. */
 import type { Behaviours, Functions, Library, Packages } from './library';
 import { needsDatabase, type PartKind } from './part';
 
@@ -46,10 +46,10 @@ export const parts: readonly PartKind[] = [
   },
 ];
 
-/** The lease of a leader lasts 30 s, and the other nodes try for it every 30 s. */
+/** Recovery is slow because the leader's lease lasts 30 s, and other nodes try to acquire it only every 30 s. */
 export const packages: Packages = { oban: { version: '2.23.0', requirement: '~> 2.18', service: 'postgres', recoversInMs: 75_000 } };
 
-/** A plugin, or since 2.24 a service, is named by its module or by its key. */
+/** An Oban plugin (a "service" since 2.24), which the config can refer to by module or by key. */
 export interface Plugin {
   readonly modules: readonly string[];
   readonly key: string;

@@ -1,16 +1,16 @@
-/** The library calls that rules are about: those that touch a store, a process, a node or a clock. */
+/** Recognises operations: the library calls that matter to rules because they touch a store, a process, a node or a clock. */
 
 import { distributionModules, functionsWhere, libraryFunctionOf, type Named, splitName } from './functions';
 import type { LibraryFunction } from './library';
 
-/** Modules whose every function counts, with or without a row. */
+/** Every call to one of these modules is an operation, even if no library table lists the function. */
 const modules: ReadonlySet<string> = new Set([
   ...distributionModules,
   ...':ets :mnesia :net_kernel :ra_system :syn DeltaCrdt Horde.Cluster Horde.Registry Horde.DynamicSupervisor Swarm'.split(' '),
   ...'Agent DynamicSupervisor GenServer Process Registry Task Task.Supervisor'.split(' '),
 ]);
 
-/** Without a row, but a finding may turn on them. */
+/** Further functions that can affect a finding, and so count as operations regardless of the library tables. */
 const others = [
   ...'binary_to_term phash2 phash crc32 set_cookie disconnect_node is_process_alive process_info node'
     .split(' ')
@@ -28,12 +28,12 @@ export const isOperation = (call: Named): boolean =>
 
 const lastPartOf = (module: string): string => splitName(`.${module}`).name.replace(':', '');
 
-/** `GenServer.call` however its module is aliased. */
+/** Returns a regex source for `Module.function`. It uses only the module's last segment, so that it also matches after an `alias`. */
 const written = (full: string): string => `${lastPartOf(splitName(full).module)}\\.${splitName(full).name.replace(/\W/, '')}`;
 
 const textOf = (patterns: readonly string[]): RegExp => new RegExp(`\\b(?:${[...new Set(patterns)].join('|')})\\b`);
 
-/** Matches the text of a function that may have an operation. A module of the project that is named after its library counts too. */
+/** Matches source text that may contain an operation, including calls to conventionally named modules such as `MyApp.Repo`. */
 export const operationText = textOf([
   ...[...modules].map(lastPartOf),
   ...[...functionsWhere(acts), ...others].map(written),

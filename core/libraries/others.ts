@@ -1,4 +1,4 @@
-/** Packages that have no file. A file that names one of them takes its place. */
+/** Packages without a library file of their own. If another file declares the same package, its entry wins. */
 import type { Packages } from './library';
 
 export const packages: Packages = {
@@ -9,12 +9,12 @@ export const packages: Packages = {
   fun_with_flags: { requirement: '~> 1.11' },
 };
 
-/** Names that several packages use, or that an application may well have itself: only the dependencies tell which one is meant. */
+/** Matches module names that several packages, or the application itself, may define. Only the dependencies show which is meant. */
 export const ambiguous = /^(?:HashRing|Cluster)(?:\.|$)/;
 
-/** Names of packages that may elect, lock or replicate. Unless a file describes one, the review says that it does not cover it. */
+/** Matches packages that may elect, lock or replicate. The review lists them as not covered unless a library file describes them. */
 export const coordinating =
   /(?:^|_|^lib)(?:locks?|leader|election|raft|paxos|crdts?|cluster|singleton|ring|zookeeper|distributed)(?:_|$)|^(?:squabble|amnesia|flame|commanded|riak_core\w*|fun_with_flags|erlzk|lasp|honeydew)$/;
 
-/** Of those, the ones that work on the nodes that are already connected. */
+/** Matches the `coordinating` packages that never connect nodes themselves. */
 export const neverConnecting = /(?:^|_|^lib)(?:locks?|crdts?|ring|e?redis|redix)(?:_|$)|^(?:fun_with_flags|commanded|amnesia|erlzk)$/;

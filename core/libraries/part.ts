@@ -1,92 +1,103 @@
-/** A kind of distributed part, as a review shows it: how it is found, and what happens to it in a partition. */
+/**
+ * Types for parts: the distributed components that a review lists. A `PartKind` defines how one is detected and how it behaves in a
+ * partition.
+ */
 import type { Library } from './library';
 
-/** What parts are there for, in the order of a review: what must be single first, what each node has for itself last. */
+/** The purposes of parts in display order, from cluster-wide singletons to node-local caches. */
 export const purposes = ['one holder', 'jobs', 'consensus', 'tables', 'merged data', 'messages', 'nodes', 'database', 'cache'] as const;
 
-/** The partition in a few words, for a table. */
+/** The partition behaviour in a few words per cell, for the overview table. */
 export type AtAGlance = readonly [majority: string, minority: string, heal: string];
 
 /**
- * What keeps it consistent: a majority of the nodes, a database or service outside of the cluster, or a merge of what both sides wrote.
- * A `lease` is granted outside too, but its holder can lose it unnoticed. `one-per-side` and `unmerged` are split-brain by design.
+ * How a part stays consistent: through a `majority` of nodes, an `outside` database or service, or `merged` writes. A `lease` is also
+ * granted externally, but its holder can lose it unnoticed. `one-per-side` and `unmerged` are split-brain by design.
  */
 export type Consistency = 'majority' | 'outside' | 'lease' | 'merged' | 'one-per-side' | 'unmerged';
 
 export interface PartKind extends Pick<Library, 'partition' | 'needs'> {
-  /** Any word that no other kind has. */
+  /** Must be unique among all kinds. */
   readonly id: string;
   readonly references?: readonly string[];
-  /** In the plural where there may be several. */
+  /** The section heading in the review. Plural if a project can have several such parts. */
   readonly heading: string;
   readonly purpose: (typeof purposes)[number];
   readonly glance: AtAGlance;
-  /** Absent where it holds no state that the nodes share. */
+  /** Absent if the part holds no state shared between nodes. */
   readonly consistency?: Consistency;
-  /** What guarantees more. For `one-per-side` the review knows some by itself. */
+  /** Libraries with stronger guarantees. `one-per-side` kinds default to `singleHolderLibraries`. */
   readonly alternatives?: readonly Library[];
-  /** Ids of the rules about this library, if there are any. Their findings stand under its heading, or that of a kind with the same first word. */
+  /**
+   * Matches the ids of this library's rules. Their findings are listed under this kind, or under one whose id starts with the same word.
+   */
   readonly rules?: RegExp;
-  /** It is shown only where there may be several nodes. */
+  /** Whether to hide the kind in projects that run on a single node. */
   readonly onlyInCluster?: true;
 
-  /** Where no part meets `unless`, the files do not prove `heading`: this one replaces it, and `premise` says what was seen. */
+  /** A more cautious heading, used if no part satisfies `unless`. `premise` tells the reader what evidence was or was not found. */
   readonly unproven?: {
     readonly unless: When;
     readonly heading: string;
     readonly premise: string;
-    /** What was seen behaves so, and has no consistency model. */
+    /** Replaces the partition behaviour in the unproven case. The kind then has no `consistency`. */
     readonly instead?: Pick<PartKind, 'glance' | 'partition'>;
   };
 
   readonly found?: readonly Trace[];
-  /** Kinds that the same parts are of under a condition. The first that fits counts. */
+  /** More specific kinds. A part belongs to the first variant whose `when` holds. */
   readonly variants?: readonly (PartKind & { readonly when: When })[];
-  /** Smaller differences: a note beside the part, or another end of the partition. `{definer}` in `heal` is the module that `defines` found. */
+  /**
+   * Conditional adjustments: a note beside the part, or a different `heal` text. `{definer}` in `heal` expands to the module that a
+   * `defines` condition matched.
+   */
   readonly cases?: readonly {
     readonly when: When;
     readonly note?: string;
     readonly heal?: readonly [full: string, brief: string];
-    /** The note limits what the kind guarantees, so the review shows it beside its answers. */
+    /** Whether the note limits the kind's guarantees. The review repeats such notes next to its answers. */
     readonly isCaveat?: true;
     /** The part does not span the nodes, so a partition changes nothing for it. */
     readonly isPerNode?: true;
   }[];
 }
 
-/** How code shows a part: by one of the first five. */
+/** A pattern that detects a part in code. Set one of `child`, `use`, `registry`, `calls` and `toOtherNode`. */
 export interface Trace {
-  /** The module is started, as a child or by `start_link`. */
+  /** Matches where this module is started, as a child or by `start_link`. */
   readonly child?: string;
-  /** A module says `use` of this one, or has its behaviour. */
+  /** Matches modules that name this module in `use` or `@behaviour`. */
   readonly use?: string;
-  /** A process gets a name in this module, by a function that `registers name` or by `{:via, module, name}`. */
+  /** Matches name registrations with this module, through a `registers name` function or `{:via, module, name}`. */
   readonly registry?: string;
-  /** As `Module.function` or `Module.function/2`. */
+  /** Matches calls to these functions, written as `Module.function` or `Module.function/2`. */
   readonly calls?: readonly string[];
-  /** A message goes to `{name, node}`. */
+  /** Matches messages sent to `{name, node}`. */
   readonly toOtherNode?: true;
 
-  /** `scope {0}`: `{0}` is an argument, `{name}` an option, `{module}` the module around it. Of several, the first that can be filled in. */
+  /**
+   * A template for the part's display name: `{0}` is an argument, `{name}` an option, `{module}` the enclosing module. Given a list, the
+   * first template that can be filled in is used.
+   */
   readonly name?: string | readonly string[];
   readonly when?: When;
   readonly unless?: When;
-  /** It adds to the parts of the traces before it, and is of their variant where they agree. */
+  /** Matches inherit the variant of the parts that earlier patterns found, if those all share one. */
   readonly likeTheOthers?: true;
-  /** It counts only where the traces before it find nothing. */
+  /** Whether the pattern applies only if the earlier patterns find nothing. */
   readonly isFallback?: true;
-  /** It only sets up a registry, supervisor or store, which holds nothing until other code uses it. */
+  /** Whether a match only sets up a registry, supervisor or store, which stays empty until other code uses it. */
   readonly isSetup?: true;
 }
 
-/** Of several conditions one must hold. */
+/** A condition, or a list of which at least one must hold. */
 export type When = Condition | readonly Condition[];
 
-/** Without `is` and `isNot`, that the thing is there. docs/contributing/libraries.md has an example of each. */
+/** Without `is` or `isNot`, a condition only tests for presence. docs/contributing/libraries.md has an example of each form. */
 export type Condition = { readonly is?: string; readonly isNot?: string } & (
   | { readonly given: string | number }
   | { readonly setting: string }
-  /** `notFor`: a first argument with which a call does not count. The function must be one that a trace names. */
+  /** `calls` must also appear in a detection pattern. Calls whose first argument is `notFor` are ignored. */
   | { readonly calls: string; readonly notFor?: string }
   | { readonly mentions: string }
   | { readonly defines: string }
@@ -101,10 +112,10 @@ const usual = (purpose: PartKind['purpose'], consistency: Consistency | undefine
 });
 const reachable = 'Available if the database is reachable';
 
-// How most libraries behave: `{ ...library, ...copyPerSide, id, heading, found }` is a whole kind.
-/** The library starts the process, and starts it again on the side that has lost it. */
+// Presets for common behaviours: `{ ...library, ...copyPerSide, id, heading, found }` is a complete `PartKind`.
+/** For libraries that start a process, and restart it on the side of a partition that lost it. */
 export const copyPerSide = usual('one holder', 'one-per-side', 'Runs its own copy', 'Runs its own copy', 'One copy is stopped');
-/** The library only keeps names: each side lets the project register the same one. */
+/** For plain name registries, where each side of a partition can register the same name. */
 export const namePerSide = usual(
   'one holder',
   'one-per-side',
@@ -116,5 +127,5 @@ export const needsMajority = usual('consensus', 'majority', 'Available with a qu
 export const needsDatabase = usual('database', 'outside', reachable, reachable, 'Continues from the database');
 export const merges = usual('merged data', 'merged', 'Accepts writes', 'Accepts writes', 'Merges both sides');
 export const delivers = usual('messages', undefined, 'Delivers on its own side', 'Delivers on its own side', 'Missed messages are lost');
-/** Whether a copy on one node misses anything in a partition depends on the code that fills it. */
+/** For node-local copies of data. Whether one goes stale in a partition depends on the code that fills it. */
 export const localCopy = usual('cache', undefined, 'Uses its local copy', 'Uses its local copy', 'Stale if it missed an update');

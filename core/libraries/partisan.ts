@@ -1,4 +1,4 @@
-/** Partisan 5: the settings that it reads, and what people write instead. */
+/** Partisan 5: its configuration keys, and common mistakes in them. */
 import type { Functions, Packages } from './library';
 
 /** Keys of `config :partisan` that are read; every other one is ignored. */
@@ -18,7 +18,7 @@ export const hyparviewKeys: ReadonlySet<string> = new Set(
    shuffle_k_active shuffle_k_passive xbot_enabled xbot_interval`.split(/\s+/),
 );
 
-/** Names of version 4 that are still understood, but under `hyparview:` only. */
+/** Maps Partisan 4 keys to their new names. Version 5 still accepts them, but only under `hyparview:`. */
 export const oldHyparviewKeys: Readonly<Record<string, string>> = {
   arwl: 'active_rwl',
   prwl: 'passive_rwl',
@@ -29,7 +29,7 @@ export const oldHyparviewKeys: Readonly<Record<string, string>> = {
   random_promotion_period: 'random_promotion_interval',
 };
 
-/** Keys that never existed or exist no more, and the one that does what they promise. */
+/** Maps keys that never existed, or were removed, to the key that was probably meant. */
 export const renamedPartisanKeys: Readonly<Record<string, string>> = {
   partisan_peer_service_manager: 'peer_service_manager',
   peer_service: 'peer_service_manager',
@@ -42,16 +42,16 @@ export const renamedPartisanKeys: Readonly<Record<string, string>> = {
   discovery: 'peer_discovery',
   listen_address: 'listen_addrs',
   listen_addresses: 'listen_addrs',
-  // 5.0.3 calls these two deprecated, but overwrites `listen_port` and `listen_ip`.
+  // Partisan 5.0.3 deprecates `peer_port` and `peer_ip`, but overwrites their successors, `listen_port` and `listen_ip`.
   port: 'peer_port',
   ip: 'peer_ip',
   tls_enabled: 'tls',
 };
 
-/** The overlay that a manager makes: `mesh` connects each node with every other one. */
+/** The network topology that a peer service manager builds. `mesh` connects every pair of nodes. */
 export type Overlay = 'mesh' | 'partial';
 
-/** Managers that exist. */
+/** The valid values of `peer_service_manager`, with their topology. */
 export const partisanManagers: ReadonlyMap<string, Overlay> = new Map<string, Overlay>([
   ['partisan_pluggable_peer_service_manager', 'mesh'],
   ['partisan_hyparview_peer_service_manager', 'partial'],
@@ -59,7 +59,7 @@ export const partisanManagers: ReadonlyMap<string, Overlay> = new Map<string, Ov
   ['partisan_static_peer_service_manager', 'partial'],
 ]);
 
-/** The manager that an invented module, an old name or a plain word stands for. */
+/** Returns the real manager module that a made-up module, an outdated name or a word like `hyparview` probably means. */
 export function partisanManagerFor(name: string): string | undefined {
   const lower = name.toLowerCase().replace(/_/g, '');
   if (lower.includes('hyparview')) return 'partisan_hyparview_peer_service_manager';

@@ -1,4 +1,4 @@
-/** Messages and presence between connected nodes. */
+/** Phoenix.PubSub and Phoenix.Tracker: broadcasts and presence across connected nodes. */
 import { type Hover, hoverOf, hoversOf } from './hover';
 import type { Functions, Library, Packages } from './library';
 import { delivers, merges, type PartKind } from './part';
@@ -111,5 +111,8 @@ export const packages: Packages = {
   },
 };
 
-/** It drops the broadcasts that carry its own `node_name`. Older versions compare a random reference. */
+/**
+ * The Redis adapter. From `filtersByNameSince` on, it drops broadcasts that carry its own `node_name`. Older versions compare a random
+ * reference.
+ */
 export const redisAdapter = { module: 'Phoenix.PubSub.Redis', package: 'phoenix_pubsub_redis', filtersByNameSince: '3' } as const;

@@ -1,4 +1,7 @@
-/** `Phoenix.Endpoint` stands for each endpoint of the project. A token may come back to any node, with the pid that it holds. */
+/**
+ * Phoenix and Plug. Entries for `Phoenix.Endpoint` apply to every endpoint of the project. A pid in a `Phoenix.Token` may be remote,
+ * because the client can present the token to any node.
+ */
 import type { Behaviours, Functions, Packages } from './library';
 
 export const functions: Functions = [
@@ -56,5 +59,5 @@ export const decoder = 'Plug.Crypto.non_executable_binary_to_term';
 export const dnsClusterChild = 'DNSCluster';
 export const dnsClusterPackage = 'dns_cluster';
 
-/** Modules that listen for HTTP, and their functions. */
+/** Matches HTTP server modules, and the functions of Bandit and Plug.Cowboy. */
 export const httpServers = /Endpoint$|^(?:Bandit|Plug\.Cowboy)\b/;

@@ -1,4 +1,7 @@
-/** The names that commands in the manual give to a project's modules and processes: by the modules that they `use`, or that start them. */
+/**
+ * Placeholder names in the manual's commands, mapped to the library modules that identify the project's real equivalent: by its `use`, or
+ * by the module that starts it.
+ */
 
 export const placeholdersByUse: Readonly<Record<string, readonly string[]>> = {
   'MyApp.Repo': ['Ecto.Repo'],

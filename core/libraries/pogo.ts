@@ -3,7 +3,7 @@ import { hoverOf } from './hover';
 import type { Functions, Library, Packages } from './library';
 import { copyPerSide, type PartKind } from './part';
 
-/** Its supervisors compare their children every 5 s, and a move takes several rounds. */
+/** Pogo is slow to settle: its supervisors synchronise every 5 s, and moving a child takes several rounds. */
 export const packages: Packages = { pogo: { cluster: true, version: '0.3.1', recoversInMs: 30_000, warmsUpInMs: 11_000 } };
 
 export const functions: Functions = [

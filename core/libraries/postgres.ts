@@ -1,4 +1,4 @@
-/** Postgres, as the nodes of a cluster see it. */
+/** Postgres: how queries, locks and leases behave when the cluster is partitioned. */
 import type { Functions, Library, Packages } from './library';
 import type { PartKind } from './part';
 
@@ -37,7 +37,7 @@ export const packages: Packages = { postgrex: { requirement: '~> 0.17', service:
 /** Processes that hold a connection for `LISTEN`. They are started with a repo, or with its connection options. */
 export const listeners: readonly string[] = ['Postgrex.Notifications', 'EctoWatch'];
 
-/** The connection options that say which server is reached. */
+/** The connection options that select the database server. */
 export const addressOptions: readonly string[] = ['url', 'hostname', 'port', 'endpoints', 'socket', 'socket_dir'];
 
 export const poolerNames = /bouncer|pooler|supavisor|pgcat/i;

@@ -1,4 +1,4 @@
-/** A scheduler that runs on each node that starts it. */
+/** Quantum: a cron scheduler that runs independently on every node that starts it. */
 import { highlander } from './highlander';
 import { oban } from './oban';
 import type { PartKind } from './part';
@@ -23,5 +23,5 @@ export const parts: readonly PartKind[] = [
   },
 ];
 
-/** With `:cluster` it chooses among all connected nodes, hidden ones too. */
+/** With `:cluster`, this run strategy picks any connected node, including hidden ones. */
 export const randomStrategy = 'Quantum.RunStrategy.Random';

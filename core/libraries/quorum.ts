@@ -1,13 +1,13 @@
-/** Quorum arithmetic: who may decide, and how many may fail. Sizes that make no sense give NaN. */
+/** Quorum arithmetic. Numeric results are NaN for an invalid cluster size. */
 
-/** One line of the table that shows what another member buys. */
+/** The majority and fault tolerance for one cluster size. */
 export interface QuorumRow {
   /** Voting members. */
   readonly n: number;
   readonly majority: number;
-  /** Members that may be down or cut off while the rest still decides. */
+  /** The number of members that may be down or unreachable without losing the quorum. */
   readonly tolerated: number;
-  /** What to know about this size; empty when there is nothing to add. */
+  /** A caveat about this cluster size, or an empty string. */
   readonly note: string;
 }
 
@@ -16,34 +16,36 @@ export const visibleNodesCaveat =
   'Compute the quorum from the configured number of voters. The number of visible nodes shrinks during a partition, ' +
   'so each side would have its own majority.';
 
-/** Whether `n` can be a number of members: a whole number of at least 1. */
 export function isSize(n: number): boolean {
   return Number.isSafeInteger(n) && n >= 1;
 }
 
-/** The smallest number of `n` members of which two sets always share one; NaN unless `n` is a size, so that no comparison with it holds. */
+/** Returns the smallest majority of `n` members. An invalid `n` gives NaN, which makes `<` and `>=` checks false. */
 export function majority(n: number): number {
   return isSize(n) ? Math.floor(n / 2) + 1 : Number.NaN;
 }
 
-/** How many of `n` members may fail while a majority remains; NaN unless `n` is a size. */
+/** Returns how many of `n` members may fail while a majority remains, or NaN for an invalid `n`. */
 export function toleratedFailures(n: number): number {
   return n - majority(n);
 }
 
-/** Whether `reachable` members, the asking one included, may decide for `n`. */
+/** Whether `reachable` members, including the local one, are a majority of `n`. */
 export function hasQuorum(reachable: number, n: number): boolean {
   return reachable >= majority(n);
 }
 
-/** How many of `nodes` should vote: odd, and at most five, since each further pair slows every write. Two stay two. NaN unless a size. */
+/**
+ * Returns how many nodes should vote: an odd number of at most five, since more voters slow every write. Returns 2 for two nodes, and NaN
+ * for an invalid count.
+ */
 export function recommendedVoters(nodes: number): number {
   if (!isSize(nodes)) return Number.NaN;
   if (nodes <= 2) return nodes;
   return Math.min(5, nodes % 2 === 0 ? nodes - 1 : nodes);
 }
 
-/** Majority and tolerance for each of `sizes`; sizes that make no sense are left out. */
+/** Returns a row for each valid cluster size. */
 export function quorumTable(sizes: readonly number[]): readonly QuorumRow[] {
   return sizes.filter(isSize).map((n) => ({ n, majority: majority(n), tolerated: toleratedFailures(n), note: noteOn(n) }));
 }

@@ -94,19 +94,19 @@ export const parts: readonly PartKind[] = [
   },
 ];
 
-/** `{:module, Machine, config}` or `{:simple, fun, state}`. */
+/** The tags of a machine spec: `{:module, Machine, config}` or `{:simple, fun, state}`. */
 export const machineTags = ['module', 'simple'];
 
 /**
- * Calls in the form that they had before 2.0, when there was no system to name. `since` is the version that no longer has the function. Where
- * the arity still exists, the old form has a `machine` at this index, or only server ids.
+ * Signatures from before ra 2.0 added the `system` argument. `since` is the major version that removed the signature. If the arity still
+ * exists, the old form is recognised by a machine spec at index `machine`, or by having only server ids.
  */
 export const withoutSystem = [
   { calls: 'start_cluster/3 start_cluster/4 start_or_restart_cluster/3 start_or_restart_cluster/4', since: 2, machine: 1 },
   { calls: 'start_server/4', since: 2, machine: 2 },
   { calls: 'force_delete_server/1 leave_and_terminate/1', since: 2 },
   { calls: 'leave_and_terminate/2', since: 2, serverIds: true },
-  // In 2.x these stand for the default system.
+  // ra 2.x still accepts these calls, and uses the default system.
   { calls: 'restart_server/1 stop_server/1', since: 3 },
 ];
 
@@ -128,17 +128,20 @@ export const replacements: Replacements = [
   [':ra.stop/0', 'Application.stop(:ra)'],
 ];
 
-/** Each of these starts a system, like everything of `:ra_system`; Khepri starts one of its own. */
+/** Functions that start a Ra system. Any `:ra_system` call counts too. Khepri starts a system of its own. */
 export const systems = [':ra.start', ':ra.start_in', ':khepri.start', ':khepri_cluster.start'];
 
-/** They send a function to the leader. */
+/** Queries that send their function argument to the leader. */
 export const queries = [':ra.consistent_query', ':ra.leader_query'];
 
 export const raftFunctions = /^:(?:ra|khepri)(?:_\w+)?\./;
 
 export const clusterStarts = [':ra.start_cluster', ':ra.start_or_restart_cluster'];
 
-/** Calls that form a cluster from a list, that override its membership without a majority, and that change it through the log. */
+/**
+ * Raft membership calls: `forming` creates a cluster from a list, `forcing` overrides the membership without a majority, and `changing`
+ * goes through the log.
+ */
 export const membership = {
   words: /:ra(?:_server_proc)?\b|:khepri_cluster/,
   forming: functionsOf(':ra', 'start_cluster start_or_restart_cluster start_server'),
@@ -173,7 +176,7 @@ export const trackedMembers: PartKind = {
   needs: ['Remove a member only when it is gone for good: a partition looks the same as a crash.'],
 };
 
-/** They return when the command has committed. */
+/** Functions that block until the command has committed. */
 export const commands = [':ra.process_command'];
 
 export const unawaitedCommands: PartKind = {

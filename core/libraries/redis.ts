@@ -1,4 +1,4 @@
-/** Redis, as the nodes of a cluster see it. */
+/** Redis: how commands and locks behave when the cluster is partitioned. */
 import type { Functions, Library, Packages } from './library';
 import type { PartKind } from './part';
 
@@ -32,10 +32,10 @@ export const packages: Packages = {
   'exq hammer_backend_redis': { service: 'redis' },
 };
 
-/** In the text of a project that talks to Redis: a client, a wrapper or a script. */
+/** Matches source text that uses Redis through a client, a wrapper or a Lua script. */
 export const redisClients = /[Rr]edix|eredis|[Ee]xredis|\b(?:Redis|Valkey)\w{0,30}\.[a-z]|redis\.p?call/;
 
-/** The modules of the clients, and those of them that only encode and parse the protocol. */
+/** Patterns for Redis client modules. `codecs` matches those that only encode and parse the protocol. */
 export const redisModules = {
   words: /Redix|eredis|Exredis/,
   all: /^(?:Redix|Exredis)\b|^:eredis/,
@@ -59,7 +59,7 @@ export const redisLock: PartKind = {
   needs: redis.needs,
 };
 
-/** `SET … NX` where no name says that it is a lock: it may also mark what is done. */
+/** A `SET … NX` that no nearby name identifies as a lock. It could also be a deduplication marker. */
 export const redisClaim: PartKind = {
   ...redisLock,
   id: 'redis-claim',

@@ -1,4 +1,4 @@
-/** Redlock: locks that a majority of Redis servers grant for a time. */
+/** Redlock: expiring locks granted by a majority of Redis servers. */
 import { hoverOf } from './hover';
 import type { Functions, Library, Packages } from './library';
 import { needsDatabase, type PartKind } from './part';

@@ -29,7 +29,7 @@ const lost = {
   heal: 'Lost messages are not resent. If the message must arrive, request a reply.',
 };
 
-/** A call to a process of another node that waits for its answer. */
+/** The hover for a synchronous call to a process on another node. */
 export const remoteCall: Hover = {
   functions: ['GenServer.call', 'GenServer.stop', ':gen_server.call', ':gen_statem.call'],
   split: `The caller waits for its timeout (5 s by default) or until the node is considered down (${downAfter}), and then exits.`,
@@ -37,7 +37,7 @@ export const remoteCall: Hover = {
   rules: ['remote-call-exit-unhandled', 'rpc-infinite-timeout'],
 };
 
-/** A message to a process of another node. */
+/** The hover for an asynchronous message to a process on another node. */
 export const remoteSend: Hover = {
   functions: [
     'GenServer.cast',

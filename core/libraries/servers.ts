@@ -1,4 +1,4 @@
-/** Libraries that only bring another kind of process. */
+/** Libraries that matter only for the process behaviour they define, such as GenStage and Broadway. */
 
 import { serverCallbacks } from './erlang';
 import type { Behaviours } from './library';

@@ -1,10 +1,10 @@
-/** One process for the whole cluster, on `:global`. */
+/** The `singleton` package: runs one process per cluster, using `:global`. */
 import type { Functions, Packages } from './library';
 import { copyPerSide, type PartKind } from './part';
 
 export const functions: Functions = [['Singleton', 'starts singleton', 'start_child']];
 
-/** Its manager sleeps 5 to 10 s before it starts the process again. */
+/** Singleton's manager sleeps 5 to 10 s before it restarts the process. */
 export const packages: Packages = { singleton: { recoversInMs: 25_000 } };
 
 export const parts: readonly PartKind[] = [

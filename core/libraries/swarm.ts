@@ -1,4 +1,4 @@
-/** A registry that moves processes; nobody maintains it. */
+/** Swarm: an unmaintained distributed registry that moves processes between nodes. */
 import { hoverOf } from './hover';
 import type { Functions, Library, Packages } from './library';
 import { namePerSide, type PartKind } from './part';
@@ -20,13 +20,13 @@ export const functions = modules.flatMap(
   (module): Functions => [
     [module, 'finds processes', 'whereis_name', { absent: 'undefined' }],
     [module, 'finds processes', 'members'],
-    // Given a module instead of a process, it starts one, and answers like `start_link`.
+    // These arities take an MFA instead of a pid. They start the process and return the same results as `start_link`.
     [module, 'registers name', 'register_name/4 register_name/5', { name: 0, process: 1, taken: '{:error, reason}', takesOver: true }],
     [module, 'registers name', 'register_name', { name: 0, process: 1, taken: ':no', takesOver: true }],
   ],
 );
 
-/** Its tracker waits 5 s for other nodes, and trackers that start within a second wait for each other. */
+/** Swarm's tracker waits 5 s for other nodes, and trackers that start within a second wait for each other. */
 export const packages: Packages = {
   swarm: { cluster: true, version: '3.4.0', recoversInMs: 20_000, warmsUpInMs: 6000, bootsApartMs: 2000 },
 };

@@ -1,4 +1,4 @@
-/** Names and groups over several nodes. */
+/** syn: a distributed process registry with process groups. */
 import { downAfter } from './erlang';
 import { functionsOf, type Hover, hoverOf } from './hover';
 import type { Behaviours, Functions, Library, Packages } from './library';

@@ -1,4 +1,4 @@
-/** Dates and times. */
+/** Timex: date and time functions. */
 import type { Functions } from './library';
 
 export const functions: Functions = [

@@ -3,5 +3,5 @@ import type { Functions } from './library';
 
 export const functions: Functions = [['UUID', 'draws at random', 'uuid4']];
 
-/** Matches `Module.function` of any of them. */
+/** Matches a `Module.function` name from any common id library. */
 export const idFunctions = /(?:UUID|ULID|Snowflake|KSUID|Nanoid)\.\w+$|^Uniq\./i;

@@ -1,6 +1,6 @@
-/** Which versions of libraries a project has, and how two versions compare. */
+/** Parses `mix.lock`, and compares versions and Mix requirements. */
 
-/** The versions that a `mix.lock` holds, by dependency: of Hex packages, and of Git ones whose tag is a version. */
+/** Maps each dependency in a `mix.lock` to its version. The version is undefined for a Git dependency without a version tag. */
 export function readLock(text: string): ReadonlyMap<string, string | undefined> {
   const versions = new Map<string, string | undefined>();
   // Mix writes `"ra": {:hex, …}` on one line; `mix format` removes the quotes and breaks the line.
@@ -20,7 +20,7 @@ export function readLock(text: string): ReadonlyMap<string, string | undefined> 
   return versions;
 }
 
-/** By locked package, those that it requires, without optional ones. Undefined for a Git package: the lock does not list them. */
+/** Maps each locked package to its non-optional dependencies. These are undefined for a Git package, because the lock omits them. */
 export function readRequirements(text: string): ReadonlyMap<string, readonly string[] | undefined> {
   const code = text.replace(/^[ \t]*#.*/gm, '');
   const entries = [...code.matchAll(/(?:"([^"\n]{1,200})"|\b(\w{1,200}))(?::|\s*=>)\s*\{\s*:(hex|git)\s*,/g)];
@@ -43,7 +43,7 @@ export function compareVersions(a: string, b: string): number {
   return 0;
 }
 
-/** Versions that are compatible with each other: `2` of `2.14.0`, `0.6` of `0.6.4`. */
+/** Returns the prefix that semver-compatible versions share: `2` for `2.14.0`, `0.6` for `0.6.4`. */
 export function seriesOf(version: string): string {
   const [first = '', second = ''] = version.split('.');
   return first === '0' ? `0.${second}` : first;

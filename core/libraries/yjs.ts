@@ -1,4 +1,4 @@
-/** Documents that merge, in the clients and on the server. */
+/** Yjs: CRDT documents shared between clients and the server. */
 import type { Library, Packages } from './library';
 
 export const yjs: Library = {

@@ -1,6 +1,6 @@
 /**
- * A scene as SVG: a lane per node over time. Horizontal positions are percentages, so that it fits any width without a script and
- * without scaling its text. It has no inline style, which the editor's content security policy forbids.
+ * Renders a scene as an SVG timeline with one lane per node. Horizontal positions are percentages, so the chart fits any width without a
+ * script and without scaling its text. It uses no inline styles, which the editor's content security policy forbids.
  */
 import { escaped, group, round, text, widthOf } from '../text/svg';
 import { seconds } from '../text/words';
@@ -10,11 +10,11 @@ import type { Cut, Lane, Mark, Row, Scene, Span, Step } from './types';
 
 export interface NumberedStep extends Step {
   readonly number: number;
-  /** The last step of a failure. */
+  /** Whether this is the final step of a failure. */
   readonly isLast: boolean;
 }
 
-/** A row with the position of its middle. */
+/** A row with the y coordinate of its centre. */
 interface PlacedRow extends Row {
   readonly y: number;
 }
@@ -31,7 +31,7 @@ const rowHeight = 18;
 const summaryHeight = 24;
 const longestTitle = 24;
 
-/** The widths of the plot in pixels for which picture.css has a container query. It is never narrower than the first. */
+/** The plot widths, in pixels, for which picture.css has a container query. The first is the minimum width. */
 const plotWidths = [300, 400, 500, 620, 760, 900] as const;
 
 export function chartOf(scene: Scene, steps: readonly NumberedStep[], title: string): string {
@@ -79,7 +79,7 @@ function placeLanes(lanes: readonly Lane[], start: number): readonly PlacedLane[
   });
 }
 
-/** A module, a tuple such as `{Registry, key}` and a string keep their end, which tells them from others. */
+/** Truncates a long title. Modules, tuples and strings lose their start, because their end is what distinguishes them. */
 function shortened(title: string): string {
   const characters = [...title];
   if (characters.length <= longestTitle) return title;
@@ -96,7 +96,7 @@ function line(classes: string, x1: number, y1: number, x2: number, y2: number): 
   return `<line class="${classes}" x1="${percent(x1)}" y1="${y1}" x2="${percent(x2)}" y2="${y2}"/>`;
 }
 
-/** The lane's background. It is drawn with the titles, and reaches under the plot. */
+/** The rectangle belongs to the titles' SVG, and is wide enough to extend under the plot. */
 function card({ top, bottom }: PlacedLane): string {
   return `<rect class="lane" y="${top + 2}" width="2000" height="${bottom - top - 4}"/>`;
 }
@@ -118,7 +118,7 @@ function axis(scale: Scale, top: number, bottom: number): string {
   ].join('');
 }
 
-/** A band over all lanes, and a wall between neighbours that are on different sides. */
+/** Draws a cut as a shaded band across all lanes, with a line between adjacent lanes that are on different sides. */
 function cutView(cut: Cut, lanes: readonly PlacedLane[], scale: Scale): string {
   const [from, to] = [scale.percent(cut.from), scale.percent(cut.to)];
   const [top, bottom] = [lanes[0]?.top ?? 0, lanes.at(-1)?.bottom ?? 0];
@@ -150,7 +150,7 @@ function spansView(spans: readonly Span[], y: number, scale: Scale): string {
     .join('');
 }
 
-/** In place of a label, it widens an urgent span to the size of its glyph. */
+/** Sentinel for an urgent span that is too narrow for any label. The span is widened to fit its glyph. */
 const chip = Symbol();
 
 function spanView(span: Span, y: number, scale: Scale): string {
@@ -159,7 +159,7 @@ function spanView(span: Span, y: number, scale: Scale): string {
   const middle = percent(from + width / 2);
   const { label, short, kind } = span;
   const { height, glyph } = spanKinds[kind];
-  // The mark of a kill covers the start of what follows it.
+  // A `down` span needs more room for its label, because the kill mark covers its start.
   const padding = kind === 'down' ? 8 : -4;
   const texts = height < 14 ? [] : [label, short, glyph];
   const fitting = (pixels: number) => texts.find((each) => each && widthOf(each) + padding <= (width * pixels) / 100);
@@ -186,7 +186,7 @@ function stepLines(steps: readonly NumberedStep[], lanes: readonly PlacedLane[],
     .join('');
 }
 
-/** The numbers stand in a row above the lanes, apart from each other, each with a line to its time and its node. */
+/** Draws the step numbers above the lanes, spaced out, each with a line to its time and a dot on its node. */
 function stepMarkers(steps: readonly NumberedStep[], lanes: readonly PlacedLane[], scale: Scale): string {
   const sorted = [...steps].sort((a, b) => a.at - b.at);
   const positions = spread(

@@ -12,7 +12,7 @@ export function figureOf(scene: Scene, steps: readonly NumberedStep[], title: st
   }<details><summary>Timeline as text</summary>${textOf(scene)}</details></figcaption></figure>`;
 }
 
-/** Only what the scene shows. */
+/** Renders a legend of the span and mark kinds that occur in the scene. */
 function legendOf({ cuts, lanes, summaries }: Scene): string {
   const rows = [...summaries, ...lanes.flatMap((lane) => lane.rows)];
   const kindsOf = (spans: readonly { readonly kind: string }[]) => new Set(spans.map(({ kind }) => kind));

@@ -1,17 +1,17 @@
-/** The markup of what all pages share, as HTML. `look.css` styles it. */
+/** HTML helpers shared by all pages, styled by `look.css`. */
 import { escaped } from '../text/svg';
 import style from './look.css';
 
 export const lookStyle: string = style;
 
-/** The step of the product that a page belongs to. Fixes are made in the editor, and have no page. */
+/** The workflow stage that a page belongs to. There is no Fix stage here, because fixes happen in the editor. */
 export type Stage = 'Find' | 'Design' | 'Prove';
 
 export type Tone = 'good' | 'caution' | 'bad' | 'neutral';
 
 const glyphs: Readonly<Record<Tone, string>> = { good: '✓', caution: '!', bad: '✕', neutral: '–' };
 
-/** A mark before a text that says the same. */
+/** Renders a status icon. It is hidden from screen readers, so the adjacent text must convey the same status. */
 export function sign(tone: Tone, glyph: string = glyphs[tone]): string {
   return `<span class="sign ${tone}" aria-hidden="true">${glyph}</span>`;
 }
@@ -20,12 +20,12 @@ export function stageName(stage: Stage): string {
   return `<strong class="stage-name">${stage}</strong>`;
 }
 
-/** The first two lines of a page. The facts, the title and the sign are HTML. */
+/** Renders a page's metadata line and title. `facts`, `title` and `mark` are inserted as HTML, unescaped. */
 export function heading(stage: Stage, facts: readonly string[], title: string, mark = ''): string {
   return `<p class="eyebrow">${stageName(stage)} ${facts.join(' · ')}</p><div class="title">${mark}<h1 tabindex="-1">${title}</h1></div>`;
 }
 
-/** What stands between backticks is code; everything is text. */
+/** Escapes HTML, and wraps backtick spans in `<code>`. Leaves unbalanced backticks as they are. */
 export function prose(sentence: string): string {
   const parts = escaped(sentence).split('`');
   return parts.length % 2 === 0 ? parts.join('`') : parts.map((part, index) => (index % 2 === 1 ? `<code>${part}</code>` : part)).join('');
@@ -33,7 +33,7 @@ export function prose(sentence: string): string {
 
 interface PageDocument {
   readonly title: string;
-  /** The one directive of the content security policy that allows something. */
+  /** The content security policy directive to add to `default-src 'none'`. */
   readonly allowed: string;
   readonly head?: string;
   readonly body: string;

@@ -1,4 +1,4 @@
-/** The picture of a drill as HTML, for the editor's page and for the file. All text from the drill is escaped. */
+/** Renders a drill's results as HTML, for both the editor page and the standalone file. All text from the drill is escaped. */
 import { escaped } from '../text/svg';
 import { counted, seconds } from '../text/words';
 import type { NumberedStep } from './chart';
@@ -9,7 +9,7 @@ import type { Failure, Picture, Place, PossibleCause, Scenario, Status, Step } f
 
 export const pictureStyle: string = style;
 
-/** What differs between the editor and the file. Each returns HTML. */
+/** The HTML renderers that differ between the editor page and the standalone file. */
 export interface Host {
   place(place: Place): string;
   rule(id: string): string;
@@ -24,7 +24,7 @@ const statuses: Readonly<Record<Status, { readonly sign: string; readonly word: 
   'not-run': { sign: sign('neutral'), word: 'not run' },
 };
 
-/** Further failures have their drawing folded. */
+/** The number of failure timelines shown expanded. Later ones start collapsed. */
 const openScenes = 3;
 const openDetails = 3;
 
@@ -44,7 +44,9 @@ export function verdictOf({ status, failures, scenarios, isExplored }: Picture):
   }[status];
 }
 
-/** As the report counts: one finding for each rule and line, with its highest severity, however many scenarios show it. */
+/**
+ * Returns text such as "2 errors and 1 warning". Like the report, counts each rule and line once across scenarios, at its highest severity.
+ */
 function findingsIn(failures: readonly Failure[]): string {
   const distinct = (some: readonly Failure[]) => new Set(some.map(({ rule, place }) => `${rule} ${place.path}:${place.line}`)).size;
   const errors = distinct(failures.filter(({ severity }) => severity !== 'warning'));
@@ -55,7 +57,7 @@ function findingsIn(failures: readonly Failure[]): string {
 export const errorsFirst = ({ failures }: Picture): readonly Failure[] =>
   [...failures].sort((a, b) => Number(a.severity === 'warning') - Number(b.severity === 'warning'));
 
-/** A drill that failed is titled with what happened. */
+/** Renders the page header. The title is the first failure's headline, or else the drill's name. */
 export function headerOf(picture: Picture, host: Host): string {
   const { name, status, nodes, place, stopped } = picture;
   const headline = errorsFirst(picture)[0]?.headline;
@@ -83,13 +85,13 @@ export function bodyOf(picture: Picture, host: Host): string {
   return (status === 'survived' ? [watched, ...parts] : [...parts, watched]).join('\n');
 }
 
-/** The scenario whose drawing stands for a pass. */
+/** Picks the scenario whose timeline is shown at the top when the drill passed. */
 function featuredOf(scenarios: readonly Scenario[]): Scenario | undefined {
   const drawn = scenarios.filter(({ scene }) => scene !== undefined);
   return ['deploy', 'cut', 'kill'].flatMap((wanted) => drawn.filter(({ name }) => name === wanted))[0] ?? drawn.at(-1);
 }
 
-/** Failures of the same run share its drawing. */
+/** Groups failures from the same run, which share one timeline. */
 function byScene(failures: readonly Failure[]): readonly (readonly Failure[])[] {
   const groups = new Map<number | Failure, readonly Failure[]>();
   for (const failure of failures) groups.set(failure.scene ?? failure, [...(groups.get(failure.scene ?? failure) ?? []), failure]);
@@ -115,7 +117,7 @@ function failuresView({ scenes }: Picture, failures: readonly Failure[], index: 
       : '',
   ].join('');
   const headlines = failures.map((failure) => headlineOf(failure, host)).join('');
-  // The page's title has said what the first drawing shows.
+  // The first timeline comes before its headlines, because the page title already introduces it.
   if (index === 0) return `<section class="failure first">${figure}${headlines}${story}</section>`;
   return `<section class="failure">${headlines}${index < openScenes ? figure + story : fold('Timeline and steps', figure + story)}</section>`;
 }
@@ -127,7 +129,7 @@ function headlineOf(
   const facts = [host.place(place), `scenario ${escaped(scenario)}`, `${runs.failed} of ${counted(runs.of, 'run')}`, host.rule(rule)];
   const list = (lines: readonly string[]) =>
     lines.length > 0 ? `<ul class="details">${lines.map((line) => `<li>${prose(line)}</li>`).join('')}</ul>` : '';
-  // Those of a deploy end with the place in each version and the remedy, which are never folded.
+  // A deploy failure's last three details are the location in each version and the advice. Never collapse them.
   const [details, last] = scenario === 'deploy' ? [all.slice(0, -3), all.slice(-3)] : [all, []];
   const shown = details.length > openDetails + 1 ? openDetails : details.length;
   return [
@@ -149,7 +151,7 @@ function sourceView({ line }: Place, source: string | undefined): string {
   return source === undefined ? '' : `<p class="listing source"><span>${Number(line)}</span><samp>${escaped(source)}</samp></p>`;
 }
 
-/** The steps of all these failures in the order of time, each once. */
+/** Merges the failures' steps chronologically, without duplicates. */
 function stepsOf(failures: readonly Failure[]): readonly Omit<NumberedStep, 'number'>[] {
   const keyOf = (step: Step | undefined) => `${step?.at} ${step?.node} ${step?.text}`;
   const last = new Set(failures.map(({ steps }) => keyOf(steps.at(-1))));

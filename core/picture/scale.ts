@@ -2,13 +2,13 @@
 import type { Scene, Stretch } from './types';
 
 export interface Scale {
-  /** From 0 to 100. */
+  /** Maps a time to a horizontal position from 0 to 100. */
   percent(at: number): number;
   readonly ticks: readonly number[];
   readonly skipped: readonly Stretch[];
 }
 
-/** A wait that is longer keeps `margin` at each end, and the rest takes as much room as `margin`. */
+/** Idle periods longer than this are compressed: `idleMarginMs` at each end stays to scale, and the middle shrinks to the same width. */
 const longWait = 6000;
 const margin = 1500;
 

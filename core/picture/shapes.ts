@@ -1,8 +1,8 @@
-/** How each span and mark looks and what it means, for the chart and its legend. What a colour says, a shape or a word says too. */
+/** The shape and legend text of each span and mark. Colour never carries meaning alone: a shape or a label repeats it. */
 import { clockFace } from '../text/svg';
 import type { Mark, SpanKind } from './types';
 
-/** In the order of the legend. `glyph` is written on a span that has no room for its label. */
+/** Listed in legend order. `glyph` is shown on a span that is too narrow for its label. */
 export const spanKinds: Readonly<Record<SpanKind, { readonly meaning: string; readonly height: number; readonly glyph?: string }>> = {
   up: { meaning: 'up', height: 2 },
   changing: { meaning: 'booting or stopping', height: 6 },
@@ -40,13 +40,13 @@ export const markKinds: Readonly<Record<Mark['kind'], { readonly meaning: string
   clock: { meaning: 'clock stepped', shape: clockFace(0, 0) },
 };
 
-/** `y` is its middle. */
+/** Renders a span's rectangle, vertically centred on `y`. */
 export function bar(kind: SpanKind, x: number | string, width: number | string, y: number, moreClasses = ''): string {
   const { height } = spanKinds[kind];
   return `<rect class="${kind}${moreClasses}" x="${x}" y="${y - height / 2}" width="${width}" height="${height}" rx="2"/>`;
 }
 
-/** Puts shapes in pixels at a position that may be a percentage. */
+/** Wraps shapes in a nested `<svg>`, so that pixel-sized content can be placed at a percentage position. */
 export function pinned(x: number | string, y: number, content: string): string {
   return `<svg x="${x}" y="${y}">${content}</svg>`;
 }

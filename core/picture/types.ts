@@ -1,4 +1,7 @@
-/** The picture of a drill as plain data. The lab computes it; the editor's page and the HTML file draw it. Times are milliseconds since the cluster's start. */
+/**
+ * The data behind a drill's result page. The lab computes it, and the editor and the HTML file render it. Times are milliseconds since the
+ * cluster started.
+ */
 
 /** The path is relative to the root of the Mix project, and the line counts from 1. */
 export interface Place {
@@ -41,12 +44,12 @@ export interface Stretch {
 
 export interface Span extends Stretch {
   readonly kind: SpanKind;
-  /** Written on it, or `short` where there is no room. */
+  /** The text drawn on the span. `short` replaces it if it does not fit. */
   readonly label?: string;
   readonly short?: string;
-  /** For the tooltip and the text alternative, in place of the label. */
+  /** Replaces the label in the tooltip and in the text version of the timeline. */
   readonly detail?: string;
-  /** A failure is about it. The same may be by design at another time. */
+  /** Whether a failure refers to this span. The kind alone cannot tell, since the same state may be expected at other times. */
   readonly isBlamed?: true;
 }
 
@@ -70,17 +73,17 @@ export interface Lane {
   readonly node: string;
   readonly states: readonly Span[];
   readonly marks: readonly Mark[];
-  /** Its version, its cuts from the database, the names that it held, and its calls and writes. */
+  /** Extra rows for the node: its code version, its cuts from the database, the names it held, and its calls and writes. */
   readonly rows: readonly Row[];
 }
 
-/** A stretch of one cluster's life. */
+/** The timeline of one cluster over a period of time. */
 export interface Scene extends Stretch {
   readonly cuts: readonly Cut[];
   readonly lanes: readonly Lane[];
-  /** For the whole cluster: how many holders a name or the names of a module had, and whether the nodes agreed. */
+  /** Cluster-wide rows: the number of holders of a name (or of a module's names), and whether the nodes agreed. */
   readonly summaries: readonly Row[];
-  /** How many more names there were. */
+  /** The number of watched process names left out of the chart. */
   readonly namesNotDrawn: number;
 }
 
@@ -101,27 +104,29 @@ export interface PossibleCause {
   readonly rule: string;
   readonly message: string;
   readonly place: Place;
-  /** It has a fix or a suggestion. */
+  /** Whether the finding has a fix or a suggestion. */
   readonly hasEdit?: boolean;
   readonly source?: string;
 }
 
 export interface Failure {
   readonly rule: string;
-  /** A stored picture may have none. It is then an error. */
+  /** May be missing in stored results, where it defaults to `error`. */
   readonly severity?: string;
-  /** What happened, in a few words: `Two leaders: a and d`. */
+  /** A short summary, such as `Two leaders: a and d`. */
   readonly headline?: string;
   readonly message: string;
   readonly place: Place;
-  /** The text of that line, if it could be read. */
+  /** The source line at `place`, if it could be read. */
   readonly source?: string;
   readonly scenario: string;
   readonly runs: Runs;
   readonly steps: readonly Step[];
   readonly details: readonly string[];
   readonly possibleCauses?: readonly PossibleCause[];
-  /** Indexes into `scenes`: its scenario, and what the same cluster went through before, if a step lies there. */
+  /**
+   * Indexes into `scenes`. `scene` shows the failing scenario. `sceneBefore` shows the cluster's earlier history, if a step falls in it.
+   */
   readonly scene?: number;
   readonly sceneBefore?: number;
 }
@@ -132,7 +137,7 @@ export interface Scenario {
   readonly runs: Runs;
   readonly notes: readonly string[];
   readonly durationMs: number;
-  /** An index into `scenes`: its first run. A scenario with a failure is drawn there. */
+  /** The index in `scenes` of the scenario's first run. A failed scenario is drawn with its failure instead. */
   readonly scene?: number;
 }
 

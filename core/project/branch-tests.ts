@@ -1,4 +1,4 @@
-/** What a branch asks of Mix's environment and of the application's settings, as plain data. */
+/** Models branch conditions on the Mix environment and on application settings as plain data. */
 
 import { parameterBehind } from '../analysis/values/bindings';
 import { clausesOf, definitionOf, onlyCallOf } from '../analysis/values/data-flow';
@@ -10,7 +10,7 @@ import { type Case, type Clause, type Cond, calledName, type Expr } from '../eli
 export interface Setting {
   readonly app: string;
   readonly keys: readonly string[];
-  /** Its value where it is not set; undefined where that is computed. */
+  /** The default used if the setting is absent. Undefined if the default is computed. */
   readonly fallback: string | undefined;
 }
 
@@ -26,10 +26,10 @@ interface Conjunction {
   readonly isNegated?: boolean;
 }
 
-/** Undefined: it depends on something else. */
+/** Undefined means that the condition depends on something other than the environment and settings. */
 export type BranchTest = Comparison | Conjunction | undefined;
 
-/** Undefined where the test may go either way. */
+/** Evaluates a test with three-valued logic. Returns undefined if the outcome is unknown. */
 export function passes(test: BranchTest, compare: (comparison: Comparison) => boolean | undefined): boolean | undefined {
   if (!test || 'subject' in test) return test && compare(test);
   const results = test.all.map((part) => passes(part, compare));
@@ -41,7 +41,7 @@ const always: BranchTest = { all: [] };
 const not = (test: BranchTest): BranchTest => test && { all: [test], isNegated: true };
 const all = (tests: readonly BranchTest[]): BranchTest => (tests.some(Boolean) ? { all: tests } : undefined);
 
-/** The test that must pass for `parent` to run its part `child`. */
+/** Returns the test that must pass for `parent` to evaluate its subexpression `child`. */
 export function testAt(file: FileFacts, parent: Expr, child: Expr): BranchTest {
   if (parent.kind === 'case' || parent.kind === 'cond') return child.kind === 'clause' ? testsOfBranch(parent, file).get(child) : undefined;
   if (parent.kind === 'if' && child !== parent.condition)
@@ -57,7 +57,7 @@ const testsOfBranch = onceFor((branch: Case | Cond, file: FileFacts) =>
     : inTurn(branch.clauses, ({ patterns: [condition] }) => condition && testOf(file, condition)),
 );
 
-/** The tests for the clauses of a function, by what its callers pass: `children(Mix.env())`. */
+/** Returns the test for each clause of a function, based on the arguments of its only call, as in `children(Mix.env())`. */
 export function testsOfFunction(file: FileFacts, def: FunctionDef): ReadonlyMap<Clause, BranchTest> {
   const clauses = clausesOf(def);
   const subjects = clauses.length > 1 ? clauses[0]?.patterns.map((_, at) => subjectOf(file, onlyCallOf(file, def)?.args[at])) : [];
@@ -73,16 +73,16 @@ export function testsOfClauses(file: FileFacts, clauses: readonly Clause[], subj
   });
 }
 
-/** Of the clauses before one, only so many are looked at. */
+/** Limits how many preceding clauses are negated in a clause's test. */
 const maxClauses = 20;
 
-/** A clause runs where its test passes and those before it fail. */
+/** Builds each clause's full test: its own test passes, and those of the preceding clauses fail. */
 function inTurn(clauses: readonly Clause[], own: (clause: Clause) => BranchTest): ReadonlyMap<Clause, BranchTest> {
   const tests = clauses.map(own);
   return new Map(clauses.map((clause, at) => [clause, all([tests[at], ...tests.slice(0, Math.min(at, maxClauses)).map(not)])]));
 }
 
-/** Whether a condition is truthy. `bound` has the variables of the head that it guards. */
+/** Converts a condition to a test for its truthiness. For a guard, `bound` maps the clause head's variables to their subjects. */
 export function testOf(
   file: FileFacts,
   written: Expr,
@@ -122,7 +122,10 @@ function resolved(file: FileFacts, e: Expr): Expr {
   return given ? definitionOf(file, given) : made;
 }
 
-/** `Mix.env()`, `config_env()` or `MIX_ENV`; or a setting, also one key below: `Application.get_env(:shop, Mailer)[:enabled]`. */
+/**
+ * Returns what an expression reads: the environment (`Mix.env()`, `config_env()`, `MIX_ENV`), or a setting with at most one nested key
+ * (`Application.get_env(:shop, Mailer)[:enabled]`).
+ */
 function subjectOf(file: FileFacts, written: Expr | undefined): Subject | undefined {
   if (!written) return undefined;
   const e = resolved(file, written);

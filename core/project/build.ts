@@ -1,4 +1,4 @@
-/** Texts and facts of a project's files → what its cluster is. */
+/** Builds `ProjectFacts` from a project's Elixir sources and deployment files. */
 
 import { defineSearch, wholeText } from '../analysis/sources/file-queries';
 import type { Recorder, Sources } from '../analysis/sources/source-file';
@@ -22,16 +22,16 @@ import { type TextFile, textFileOf } from './text-files';
 import { isStrategyReplaced } from './topologies';
 
 export interface ProjectInput {
-  /** Directory of the project as the host names it. */
+  /** The project directory, in the host's notation. */
   readonly root: string;
   /** The files that are not Elixir, by path relative to the root: see `isProjectFile`. */
   readonly texts: ReadonlyMap<string, string>;
-  /** Its Elixir files. */
+  /** The project's Elixir files. */
   readonly sources: Sources;
   readonly recorder?: Recorder | undefined;
 }
 
-/** Puts together what is known of a project. Never throws; what is missing or broken is not known. */
+/** Builds the project's facts. Never throws: missing or malformed files just leave facts unknown. */
 export function buildProject(input: ProjectInput): ProjectFacts {
   const { answer, read } = memoOf(() => factsOf(input));
   return Object.assign(answer, { read });
@@ -60,7 +60,7 @@ function factsOf(input: ProjectInput): Omit<ProjectFacts, 'read'> {
     directory,
     ...(mix?.configPath !== undefined && { configPath: mix.configPath }),
   }));
-  // Many questions are answered by `mix.exs` alone: for these no other file is parsed.
+  // These facts are lazy, so that queries that need only `mix.exs` parse no other file.
   const lazy = {
     otp: () => otpOf(mixes, texts, own),
     replicas: () =>
@@ -109,11 +109,11 @@ const scripts = defineSearch(
       path.endsWith(ending) && !/_test\.exs$|migrations\//.test(path),
 );
 
-/** By code units: the same order on every machine. */
+/** Compares by UTF-16 code unit, so that the order does not depend on the locale. */
 const compare = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0);
 
 interface MixFile {
-  /** Relative to the project's root; empty for its own. */
+  /** Relative to the project root. Empty for the root `mix.exs`. */
   readonly directory: string;
   readonly path: string;
   readonly mix: MixFacts;
@@ -140,7 +140,7 @@ function rootsOf(mixes: readonly MixFile[]): readonly { readonly directory: stri
 
 let lastLock: { readonly text: string; readonly versions: ReturnType<typeof readLock> } | undefined;
 
-/** The project is rebuilt after every edit, mostly with the same lock. */
+/** Parses `mix.lock` and caches the last result, since the project is rebuilt after every edit and the lock rarely changes. */
 function lockedIn(text: string): ReturnType<typeof readLock> {
   if (lastLock?.text !== text) lastLock = { text, versions: readLock(text) };
   return lastLock.versions;
@@ -155,7 +155,7 @@ function dependenciesOf(mixes: readonly MixFile[], texts: readonly TextFile[]): 
   for (const { mix, path } of mixes) {
     for (const { name, requirement, isElsewhere, only, range } of mix.dependencies) {
       const before = found.get(name);
-      // Asked for twice: in the environments of both, without a limit where one has none.
+      // For a dependency declared twice, take the union of the `only:` lists. If either has none, it is unrestricted.
       const environments = before ? before.only && only && [...new Set([...before.only, ...only])] : only;
       const asked = before?.requirement ?? requirement;
       const version = locked.get(name);
@@ -211,8 +211,8 @@ function toolVersions(mixes: readonly MixFile[], texts: readonly TextFile[]) {
 }
 
 /**
- * The lowest OTP that is named, in `.tool-versions` or by an image; where none is, what the version of Elixir needs. A package
- * runs on all that its requirement of Elixir allows, whatever its authors use.
+ * Returns the lowest OTP version named in `.tool-versions` or by a Docker image, or else the lowest that the Elixir version supports. For a
+ * published package the Elixir requirement always counts, because its users may run an older OTP than its authors.
  */
 function otpOf(mixes: readonly MixFile[], texts: readonly TextFile[], own: MixFacts | undefined): ProjectFacts['otp'] {
   const named: Floor[] = [];
@@ -269,7 +269,10 @@ function clusterSizeOf(
   return first && sizes.every(({ size }) => size === first.size) ? first : undefined;
 }
 
-/** A project with a release, an image or replicas is an application, whatever `package:` says. So is an umbrella that forms a cluster. */
+/**
+ * Returns the location of `package:` if the project is a library. A project with a release, an image or replicas is an application even so,
+ * and so is an umbrella that forms a cluster.
+ */
 function libraryIn(mixes: readonly MixFile[], project: Omit<ProjectFacts, 'read'>): Place | undefined {
   const [published] = mixes.flatMap(({ mix, path }) => (mix.packageRange ? { path, range: mix.packageRange } : []));
   if (!published || mixes[0]?.mix.releases.length) return undefined;

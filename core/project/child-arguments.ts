@@ -1,4 +1,4 @@
-/** What supervisors pass to their children. */
+/** Tracks the arguments that supervisors pass to their children. */
 
 import { acrossFiles, type Makeup, makeupOf, merged } from '../analysis/calls/value-composition';
 import { exprsAt, type FileFacts } from '../elixir/facts';
@@ -10,7 +10,7 @@ const childArgumentsIn = (file: FileFacts): readonly (Makeup & { readonly child:
     exprsAt(file, range).flatMap((spec) => (spec.kind === 'tuple' ? { ...makeupOf(file, spec.items.slice(1)), child: module } : [])),
   );
 
-/** A value in a module, followed through the project. If it comes from a parameter, the module's child specifications count too. */
+/** Resolves a value's inputs across files. If one is a parameter, includes the arguments in the child specs of `module`. */
 export function makeupInProject({ children, code }: ProjectFacts, module: string | undefined, makeup: Makeup): Makeup {
   const paths = new Set(makeup.isGiven ? children.get(module ?? '')?.map(({ path }) => path) : []);
   const given = [...paths].flatMap((path) => code.gatherIn(path, childArgumentsIn)).filter(({ child }) => child === module);

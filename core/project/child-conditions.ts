@@ -1,4 +1,4 @@
-/** Whether all nodes start a child, or a condition decides that. */
+/** Determines whether every node starts a child, or only those where a condition holds. */
 
 import { inFile, sitesLeadingTo } from '../analysis/solver/ways';
 import { usesOfPattern } from '../analysis/values/bindings';
@@ -9,10 +9,13 @@ import { atomOrTagOf, type Call, type Expr, stringValue } from '../elixir/ir';
 import { childrenIn } from './children';
 import type { ChildPlace, ProjectFacts } from './project';
 
-/** `build`: all nodes of a release agree on the condition. `node`: it may hold on one node only. `role`: it also names a master. */
+/**
+ * `build`: the condition is the same on all nodes of a release. `node`: it may differ between nodes. `role`: like `node`, and it mentions
+ * `master`, `primary` or `leader`.
+ */
 export type StartCondition = 'build' | 'node' | 'role';
 
-/** What decides whether the child, or a supervisor above it, is started; undefined where nothing does. */
+/** Returns the kind of condition under which the child or its supervisors start, or undefined if they always start. */
 export function startConditionOf(project: ProjectFacts, place: ChildPlace, hops = 3): StartCondition | undefined {
   const own = project.code.gatherIn(place.path, conditionalChildren).find(({ start }) => start === place.range.start);
   if (own && (own.readsMore || own.settings.some((key) => isSetAtBoot(project, key)))) return own.namesRole ? 'role' : 'node';
@@ -42,10 +45,10 @@ const conditionalChildren = (file: FileFacts) =>
     };
   });
 
-/** The conditions on the way from an expression to the supervisor, through variables and the functions of its file. */
+/** Collects the conditions between a child spec and its supervisor, following variables and calls within the file. */
 function conditionsOf(file: FileFacts, child: Expr): readonly Expr[] {
   const callsOf = inFile(file).callers;
-  // A value that both branches of one condition use is started in any case, so only single uses are followed.
+  // Follow only values with a single use: a child used in both branches of a condition always starts.
   const callers = (e: Expr): readonly Expr[] =>
     [...[...ancestorsOf(file, e)].map((above) => (above.kind === 'match' ? usesOfPattern(file, above.pattern) : [])), callsOf(e)]
       .filter((uses) => uses.length === 1)
@@ -60,7 +63,7 @@ function conditionsOf(file: FileFacts, child: Expr): readonly Expr[] {
   });
 }
 
-/** The other arguments of `children |> maybe_add(Child, primary?())`. */
+/** Returns the arguments that may decide whether a helper adds the child: `primary?()` in `children |> maybe_add(Child, primary?())`. */
 function choicesAt(file: FileFacts, call: Expr, at: Expr): readonly Expr[] {
   const isChoice = call.kind === 'call' && at !== call.args[0] && resultsOfFunction(calledFunction(file, call)).length > 1;
   return isChoice ? call.args.slice(1).filter((arg) => arg !== at) : [];

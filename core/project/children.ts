@@ -1,4 +1,4 @@
-/** The modules that supervisors start: what stands in their child lists, however those are put together in the file. */
+/** Finds the modules in supervisors' child lists, however the file builds those lists. */
 
 import { bodiesOf, branchEndsOf, definitionsOf } from '../analysis/values/data-flow';
 import { type Flow, traceBack } from '../analysis/values/flow/backward';
@@ -9,13 +9,13 @@ import { singletons, takesOver } from '../libraries/functions';
 import type { Range } from '../text/positions';
 
 export interface Child {
-  /** Full name. */
+  /** The fully qualified module name. */
   readonly module: string;
-  /** The whole specification: that of `{Highlander, Worker}` holds the one of `Worker`. */
+  /** The range of the whole child spec. Ranges can nest: that of `{Highlander, Worker}` contains that of `Worker`. */
   readonly range: Range;
 }
 
-/** The children of the file's supervisors, in the order of the text; not what is started on demand with `start_child`. */
+/** Returns the children of the file's supervisors in source order. Excludes those started dynamically with `start_child`. */
 export const childrenIn = onceFor((file: FileFacts): readonly Child[] => {
   const visits = /Supervisor|Application/.test(file.text) ? traceBack(file, childFlow, rootsIn(file)).visits : [];
   const children = visits.flatMap(({ e, path }) => {
@@ -25,7 +25,7 @@ export const childrenIn = onceFor((file: FileFacts): readonly Child[] => {
   return children.sort((a, b) => a.range.start - b.range.start || b.range.end - a.range.end);
 });
 
-/** The functions that are given a list of children. */
+/** Functions whose first argument is a child list. */
 export const supervising: readonly string[] = ['Supervisor.start_link', 'Supervisor.init', 'Supervisor.Spec.supervise', '?.supervise'];
 
 /** The module that a child specification starts, and its argument. A map and `worker/2` give a list of arguments instead. */
@@ -44,7 +44,7 @@ function headOf(spec: Expr): readonly Expr[] {
 
 const asLists = (...lists: readonly (Expr | undefined)[]): readonly Part[] => each(lists, ['item']);
 
-/** What supervisors are given, and what is called children. */
+/** Returns the starting points of the search: arguments to supervisor functions, and variables and functions with names like `children`. */
 function rootsIn(file: FileFacts): readonly Part[] {
   const isName = (name: string): boolean => /^(?:\w+_)?(?:children|child_specs|workers)$/.test(name);
   const given = supervising.flatMap((name) => file.calls.get(name) ?? []).flatMap(({ args }) => asLists(args[0]));
@@ -56,14 +56,17 @@ function rootsIn(file: FileFacts): readonly Part[] {
   return [...given, ...asLists(...named), ...returned];
 }
 
-/** A module's own specification says how it is started, not that anyone starts it. */
+/** Whether a `child_spec` body starts a different module. A spec for the module itself is no evidence that anything starts it. */
 function startsOther(body: Expr, module: string): boolean {
   const last = statementsOf(body).at(-1);
   const started = last?.kind === 'map' ? headOf(last)[0] : last?.kind === 'call' && last.args[0];
   return !!started && started.kind === 'alias' && started.name !== module;
 }
 
-/** Unlike the usual steps, these flatten nested lists and assume that a helper keeps the lists that it is given. */
+/**
+ * Data flow rules for child lists. Unlike the default rules, they flatten nested lists and assume that a helper's result includes its list
+ * arguments.
+ */
 const childFlow: Flow<never> = {
   limit: Number.POSITIVE_INFINITY,
   through(file, e, path) {
@@ -82,7 +85,7 @@ function partsOfList(e: Expr, isDefinedHere: boolean): readonly Part[] {
   return e.args.flatMap((arg) => (arg.kind === 'fn' ? arg.clauses.map(({ body }): Part => [body, []]) : asLists(arg)));
 }
 
-/** Calls whose value is a list made of their arguments. */
+/** Whether this is an `Enum`, `List` or `++` call, which is assumed to build a list from its arguments. */
 const isListCall = (e: Expr): boolean => e.kind === 'call' && (e.module === 'Enum' || e.module === 'List' || calledName(e) === 'Kernel.++');
 
 function partsOfChild(e: Expr): readonly Part[] {
@@ -91,7 +94,7 @@ function partsOfChild(e: Expr): readonly Part[] {
   if (e.kind === 'call') return calledName(e) === 'Supervisor.child_spec' ? each([e.args[0]], []) : [];
   const [module, argument] = e.kind === 'tuple' ? e.items : [];
   if (module?.kind !== 'alias' || !argument) return [];
-  // Where an unknown module runs its `children` is not known either.
+  // Follow a `children:` option only for known libraries. An unknown module could run them on any node.
   const keys = singletons.includes(module.name) || takesOver(module.name) ? /^child(?:_spec|ren)?$/ : /^child(?:_spec)?$/;
   const inside = pairsOf(argument).flatMap(({ key, value }) => (key.kind === 'atom' && keys.test(key.value) ? value : []));
   return each(singletons.includes(module.name) && inside.length === 0 ? [argument] : inside, []);

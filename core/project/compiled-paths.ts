@@ -13,7 +13,7 @@ import { passesIn } from './environment';
 import type { App } from './project';
 import { appAt } from './project';
 
-/** The place in a `mix.exs` that leaves the file out of production. */
+/** Returns the `mix.exs` option that excludes the file from the production build, or undefined if none does. */
 export function leftOutBy(code: Code, apps: readonly App[], path: string): Place | undefined {
   const app = appAt(apps, path);
   if (!app || !path.endsWith('.ex')) return undefined;
@@ -22,12 +22,16 @@ export function leftOutBy(code: Code, apps: readonly App[], path: string): Place
   const [mix] = code.gatherIn(normalisePath(`${app.root}/mix.exs`).replace(/^\//, ''), compiledIn);
   const isIn = (directory: string): boolean => `/${path}/`.startsWith(`${directory}/`) || directory === '/';
   if (!mix?.production || mix.production.some(isIn)) return undefined;
-  // A file beside `mix.exs` is a draft, and another `lib` may belong to another project.
+  // A file beside `mix.exs` is probably a draft, and one in another `lib` may belong to another project. These count as excluded only if
+  // dev or test compiles them.
   const isStray = directoryOf(path) === app.root || /(?:^|\/)lib\//.test(path.slice(app.root.length));
   return !isStray || mix.others.some(isIn) ? mix : undefined;
 }
 
-/** Directories begin with `/`, the root of the project. A list is undefined where it is not written, or a part of it is computed. */
+/**
+ * Reads `elixirc_paths` and `apps` from a `mix.exs`. Directories start with `/`, the project root. A list is undefined if it is absent or
+ * partly computed.
+ */
 function compiledIn(file: FileFacts) {
   const project = functionsIn(file).find(({ name, minArity }) => name === 'project' && minArity === 0);
   const body = project?.clauses[0]?.clause.body;
@@ -55,7 +59,7 @@ function textsOf(list: Value): readonly string[] | undefined {
   return texts.every((text) => text !== undefined) ? texts : undefined;
 }
 
-/** Evaluates with the branches and the function clauses that an environment selects. */
+/** Returns an evaluator that takes the branches and function clauses selected by the given Mix environment. */
 function evaluatorIn(file: FileFacts, environment: string): (e: Expr) => Value {
   const bodyOf = (clauses: readonly Clause[], test: (clause: Clause) => BranchTest, given = environment) =>
     clauses.find((clause) => passesIn(given, test(clause)))?.body;

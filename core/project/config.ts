@@ -1,4 +1,4 @@
-/** `config/*.exs` → settings in the order in which Mix applies them. */
+/** Reads `config/*.exs` into a list of settings, in the order in which Mix applies them. */
 
 import type { SourceFile } from '../analysis/sources/project-sources';
 import { evaluate } from '../analysis/values/evaluation/evaluate';
@@ -10,7 +10,7 @@ import type { Range } from '../text/positions';
 import { bitOf, type Environments, environmentOf, environmentsAt, environmentsOfPath, everyEnvironment } from './environment';
 import type { ConfigEntry, Environment } from './project';
 
-/** What a configuration file does, in order. */
+/** One action of a config file: it sets a key or imports another file. */
 type Step = Setting | Import;
 interface Setting {
   readonly kind: 'setting';
@@ -19,7 +19,7 @@ interface Setting {
 }
 interface Import {
   readonly kind: 'import';
-  /** A path, relative to the file or, with `/`, to the root; may hold `*` and `environmentMark`. */
+  /** The imported path, relative to the file, or to the project root if it starts with `/`. May contain `*` and `environmentMark`. */
   readonly template: string;
   readonly conditions: number;
   readonly environments: Environments;
@@ -29,7 +29,7 @@ const entryLimit = 20_000;
 const keyLimit = 32;
 const importLimit = 200;
 
-/** The settings of one configuration file, in its order; the environment is that of its branches and of its name. */
+/** Returns a config file's settings in source order. Each gets its environment from the enclosing branches and the file name. */
 export function configIn(file: FileFacts): readonly ConfigEntry[] {
   const named = environmentsOfPath(file.path);
   return stepsOf(file).flatMap((step) =>
@@ -40,13 +40,13 @@ export function configIn(file: FileFacts): readonly ConfigEntry[] {
 /** A directory that Mix reads configuration for, relative to the project's root and without `/` at its end. */
 export interface ConfigRoot {
   readonly directory: string;
-  /** Of the first file, where `mix.exs` names another than `config/config.exs`; relative to the directory. */
+  /** The `config_path` of `mix.exs`, relative to `directory`. Defaults to `config/config.exs`. */
   readonly configPath?: string;
 }
 
 /**
- * The settings of a project in Mix's order: `config.exs` with what it imports, then `runtime.exs`. `roots` are the project's own
- * directory, first, and those of an umbrella's applications, whose files count where nothing imports them.
+ * Returns the project's settings in Mix's order: `config.exs` and its imports, then `runtime.exs`. `roots` lists the project directory
+ * first, then the umbrella apps, whose config files are read even if nothing imports them.
  */
 export function mergeConfig(files: ReadonlyMap<string, SourceFile>, roots: readonly ConfigRoot[]): readonly ConfigEntry[] {
   const paths = [...files.keys()];
@@ -82,7 +82,7 @@ export function mergeConfig(files: ReadonlyMap<string, SourceFile>, roots: reado
       const set = match[1] === undefined ? environments : bitOf(match[1]) & environments;
       if (set !== 0) targets.push({ path, environments: set, ...(match[1] !== undefined && { name: match[1] }) });
     }
-    // Beside `prod.exs`, nothing shows that `production_checks.exs` is ever the environment.
+    // If `prod.exs` exists, do not take a file like `production_checks.exs` for the config of an environment.
     const hasProd = targets.some(({ name }) => name === 'prod');
     return targets.filter(({ name = '' }) => !hasProd || !/[_-]/.test(name)).sort((a, b) => orderOf(a.name) - orderOf(b.name));
   };
@@ -110,7 +110,7 @@ export function mergeConfig(files: ReadonlyMap<string, SourceFile>, roots: reado
   return entries;
 }
 
-/** The setting that holds in an environment: the last one of its path, unless a later one replaces what it stands in. */
+/** Returns the effective setting in an environment: the last entry with these keys, unless a later entry overwrites a parent key. */
 export function settingOf(
   config: readonly ConfigEntry[],
   app: string,
@@ -122,7 +122,7 @@ export function settingOf(
     if (entry.app !== app || entry.keys.length > keys.length || (entry.environment ?? environment) !== environment) continue;
     if (!entry.keys.every((key, i) => key === keys[i])) continue;
     if (entry.keys.length === keys.length) found = entry;
-    // Mix merges keyword lists; any other value takes the place of the whole.
+    // Mix merges keyword lists. Any other value replaces the parent key along with everything nested in it.
     else if (entry.value.kind !== 'list' && isLiteral(entry.value)) found = undefined;
   }
   return found;
@@ -192,7 +192,7 @@ function configCalls(file: FileFacts): readonly Call[] {
   return found.sort((a, b) => a.range.start - b.range.start);
 }
 
-/** The path of `import_config path` and `Code.require_file path, directory`; the latter stands at the root where no directory is given. */
+/** Returns the path loaded by `import_config path` or `Code.require_file path, directory`. The directory defaults to the project root. */
 function importedBy(file: FileFacts, call: Call): string | undefined {
   const [path, directory] = call.args.map((arg) => {
     const value = evaluate(file, arg);

@@ -1,4 +1,4 @@
-/** What the code of a project says of its cluster, gathered from the files that have the words for it. */
+/** Collects cluster facts from the project's code. A text search first narrows down the files to parse. */
 
 import { isBeside } from '../analysis/sources/file-role';
 import { lastPart } from '../analysis/sources/project-sources';
@@ -16,7 +16,7 @@ import type { MixFacts } from './mix';
 import type { ProjectFacts, Topology } from './project';
 import { hostsOf, membersOf, topologiesIn } from './topologies';
 
-/** The modules that supervisors start, with the places where they are named. */
+/** Maps each supervised module to the locations of its child specs. */
 export const childrenOf = (code: Code): ProjectFacts['children'] => knownChildren(code, 'all', () => findChildren(code));
 
 const knownChildren = onceForName<ProjectFacts['children']>();
@@ -50,7 +50,7 @@ function placedTopologies(file: FileFacts): readonly Topology[] {
   }));
 }
 
-/** Calls that only make sense with other nodes: in each file the first one of each function. */
+/** Returns the calls that imply a cluster, keeping only the first call to each function per file. */
 export const signsInCode = (code: Code): ProjectFacts['signs'] => code.gather([signWords], signsIn);
 
 export const hasSignsInCode = (code: Code): boolean => code.gather([signWords], hasSignsIn).includes(true);
@@ -64,7 +64,10 @@ type NodeList = Place & { readonly nodes: readonly string[] };
 
 const distributed = new Set([...functionsThat('runs on other nodes'), ...functionsThat('needs a cluster')]);
 
-/** A call, an import, or the module before `as:` or in `apply`. Most files name `GenServer` or `:erlang`: of these the function has to be named. */
+/**
+ * Returns regex sources for the ways to reach a function: a qualified call, `alias …, as:`, `apply` or `import`. For `GenServer` and
+ * `:erlang`, which most files mention, the function name is searched instead.
+ */
 function waysToWrite(full: string): readonly string[] {
   const { module, name } = splitName(full);
   if (/^(?:GenServer|:gen_server|:erlang)$/.test(module)) return [name];
@@ -90,7 +93,7 @@ function nodeListsIn(file: FileFacts): readonly NodeList[] {
     .filter(isInProduction)
     .map((topology) => hostsOf(file, topology));
   return [...hosts, ...callsTo(file, voterStarts).map((call) => membersOf(file, call))].flatMap((named) => {
-    // Several nodes of one machine are how a cluster is tried out, not how it runs.
+    // A list of only localhost nodes is a development setup, not the production cluster.
     const local = named?.nodes.every((node) => /@(?:localhost|127\.|::1|nohost)/.test(node));
     return named && named.nodes.length > 1 && !local ? { ...named, path: file.path } : [];
   });

@@ -1,4 +1,4 @@
-/** Mix's environments: which of them an expression can run in, by the branches around it and the name of its file. */
+/** Determines the Mix environments in which an expression can run, from its enclosing branches and its file name. */
 
 import { roleOf } from '../analysis/sources/file-role';
 import { type FileFacts, onceFor, parentOf } from '../elixir/facts';
@@ -6,31 +6,31 @@ import type { Expr } from '../elixir/ir';
 import { type BranchTest, passes, testAt } from './branch-tests';
 import type { Environment } from './project';
 
-/** A set of Mix's environments: the sum of the bits of `bitOf`. */
+/** A set of Mix environments, as a bitmask of `environmentBit` values. */
 export type Environments = number;
 
 const names: readonly Environment[] = ['dev', 'test', 'prod'];
 export const everyEnvironment: Environments = 7;
 
-/** The bit of an environment by its name; production for names of environments like it, none for others. */
+/** Returns an environment's bit. Names like `production` and `staging` count as `prod`. Other custom names give 0. */
 export function bitOf(name: string): Environments {
   const index = (names as readonly string[]).indexOf(name);
   if (index >= 0) return 1 << index;
   return /^(?:prod|stag)/.test(name) ? 4 : 0;
 }
 
-/** The one environment that stands for the set: undefined where production is among others; `dev` where only production is not. */
+/** Reduces a set to one environment. Dev plus test gives `dev`. Prod plus any other gives undefined. */
 export function environmentOf(set: Environments): Environment | undefined {
   if (set === 1 || set === 3) return 'dev';
   if (set === 2) return 'test';
   return set === 4 ? 'prod' : undefined;
 }
 
-/** Of a setting or a topology: one that names no environment holds in all. */
+/** Whether a setting or topology applies in production. One without an environment applies in all. */
 export const isInProduction = ({ environment }: { readonly environment?: Environment | undefined }): boolean =>
   environment === undefined || environment === 'prod';
 
-/** Of the `only:` of a dependency. */
+/** Whether a dependency with this `only:` option is included in production. */
 export const isForProduction = (only: readonly string[] | undefined): boolean =>
   only === undefined || only.some((environment) => environment !== 'test' && environment !== 'dev');
 
@@ -38,20 +38,20 @@ export function environmentNames(set: Environments): readonly Environment[] {
   return names.filter((_, i) => set & (1 << i));
 }
 
-/** By the file's own path: `config/dev.exs`, `config/prod.secret.exs` and `config/dev/…` are for one environment, `test/…` is for tests. */
+/** Returns the environments that a path implies: `config/dev.exs`, `config/prod.secret.exs`, `config/dev/…` and `test/…` each imply one. */
 export function environmentsOfPath(path: string): Environments {
   const named = /(?:^|\/)config\/(?:.*\/)?(dev|test|prod|releases|bench\w*)(?:\/.*|\.[^/]*)?\.exs$/.exec(path)?.[1];
   if (named !== undefined) return named === 'releases' ? 4 : bitOf(named) || 1;
   return roleOf(path) === 'test' ? 2 : everyEnvironment;
 }
 
-/** By the branches around it and the path of its file; beside other environments or alone. */
+/** Whether the expression can run in production, judging by its enclosing branches and its file's path. */
 export const runsInProduction = (file: FileFacts, e: Expr): boolean =>
   (environmentsAt(file, e) & environmentsOfPath(file.path) & bitOf('prod')) !== 0;
 
 const masksIn = onceFor((_: FileFacts) => new Map<number, Environments>());
 
-/** The environments in which an expression of the file can run, by the branches around it. */
+/** Returns the environments in which the enclosing branches let an expression run. Ignores the file's path. */
 export function environmentsAt(file: FileFacts, e: Expr): Environments {
   const known = masksIn(file);
   const path: Expr[] = [];
@@ -70,11 +70,11 @@ export function environmentsAt(file: FileFacts, e: Expr): Environments {
   return set;
 }
 
-/** Whether Mix's environment is one of the names. A name such as `:staging` may stand for production. */
+/** Whether the environment is in the list. Returns undefined if only a similar name is, such as `:staging` for `prod`. */
 export const isAmong = (environment: string, listed: readonly string[]): boolean | undefined =>
   listed.includes(environment) || (listed.some((name) => bitOf(name) & bitOf(environment)) ? undefined : false);
 
-/** A test in an environment, whatever the settings are. */
+/** Evaluates a test in an environment. Returns undefined if the result is unknown, for example because it depends on a setting. */
 export const passesIn = (environment: string, test: BranchTest): boolean | undefined =>
   passes(test, ({ subject, among }) => (subject === 'environment' ? isAmong(environment, among) : undefined));
 

@@ -4,7 +4,10 @@ import { launchesOf } from './formation/launch';
 import { isOneOff } from './formation/problem';
 import type { ProjectFacts } from './project';
 
-/** `signs`: its nodes talk to each other. `package`: others run it, perhaps in clusters. `none`: nothing tells of a second node. */
+/**
+ * The evidence that a project runs as a cluster. `signs`: its nodes communicate. `package`: it is a library, which others may run in a
+ * cluster. `none`: nothing suggests a second node.
+ */
 export type Evidence = 'signs' | 'package' | 'none';
 
 export function evidenceOf(project: ProjectFacts): Evidence {
@@ -12,7 +15,7 @@ export function evidenceOf(project: ProjectFacts): Evidence {
   return project.package ? 'package' : 'none';
 }
 
-/** The project as its configuration declares it: `"cluster": true` is a sign, and overrules manifests with one instance. */
+/** Applies `"cluster": true` from `.netsplit.json`. It counts as a sign of a cluster, and overrides manifests with a single replica. */
 export function asDeclared(project: ProjectFacts, cluster: boolean | undefined): ProjectFacts {
   return cluster && evidenceOf(project) !== 'signs' ? asCluster(project) : project;
 }
@@ -20,7 +23,7 @@ export function asDeclared(project: ProjectFacts, cluster: boolean | undefined):
 const asCluster = onceFor((project: ProjectFacts): ProjectFacts => {
   const declared = { what: '"cluster": true', path: '.netsplit.json', range: { start: 0, end: 0 } };
   const replicas = runsAlone(project) ? [] : project.replicas;
-  // Some facts are computed when they are first read, so they are inherited, not copied.
+  // Inherit instead of spreading, so that lazy facts are not evaluated.
   return Object.create(project, {
     signs: { value: [declared, ...project.signs] },
     hasSigns: { value: true },
@@ -28,7 +31,7 @@ const asCluster = onceFor((project: ProjectFacts): ProjectFacts => {
   });
 });
 
-/** Whether the deployment asks for exactly one instance. What `fly.toml` says is the least that runs. */
+/** Whether the deployment asks for exactly one instance. A count in `fly.toml` is only a minimum, so it does not qualify. */
 export const runsAlone = (project: ProjectFacts): boolean =>
   project.replicas.length > 0 && project.replicas.every(({ count, kind }) => count === 1 && kind !== 'fly') && !hasSeveralRoles(project);
 
@@ -53,12 +56,12 @@ export const isUnreachable = ({ release }: Pick<ProjectFacts, 'release'>): boole
 /** Whether the deployment asks for more than one instance. */
 export const runsSeveral = ({ replicas }: Pick<ProjectFacts, 'replicas'>): boolean => replicas.some(({ count }) => count > 1);
 
-/** Whether the project starts itself: then its own code shows all that is called. */
+/** Whether the project is a standalone application rather than a library, so that all callers are in its own code. */
 export function isApplication({ package: published, code }: Pick<ProjectFacts, 'package' | 'code'>): boolean {
   return !published && code.filesWith(['use Mix.Project', 'mod:']).length > 0;
 }
 
-/** What counts as a sign of a cluster, as entries of a list. */
+/** The recognised signs of a cluster, as Markdown list items. */
 export const signsThatCount: readonly string[] = [
   'a dependency for communication between nodes, unless it is only for development and tests: libcluster, horde, ra, delta_crdt, …',
   'a call that requires other nodes, outside of tests and scripts: `Node.connect/1`, `Node.ping/1`, `:net_kernel.monitor_nodes/2`, `:global.trans/2`, `:rpc`, `:erpc`, …',

@@ -1,4 +1,4 @@
-/** What the migrations of a project say about tables, one after the other: which exist, and which columns are unique. */
+/** Replays the project's Ecto migrations to find out which tables exist and which columns are unique. */
 import { bodiesOf, exprsRunBy } from '../analysis/values/data-flow';
 import { enclosing, type FileFacts, functionsIn, parentOf } from '../elixir/facts';
 import { type Call, callsBelow, type Expr, isAtom, keywordValue, stringValue } from '../elixir/ir';
@@ -6,7 +6,7 @@ import type { ProjectFacts } from './project';
 
 interface Index {
   readonly name: string;
-  /** None where one of them is computed. */
+  /** Empty if any of the columns is an expression or is computed. */
   readonly columns: readonly string[];
   readonly isPartial: boolean;
 }
@@ -19,18 +19,18 @@ type Change = { readonly table: string } & (
   | { readonly does: 'change column'; readonly column: string; readonly to: string | undefined }
 );
 
-/** What the database does with a second row that has the same values in the columns of a lookup. */
+/** How well unique indexes prevent duplicate rows for a set of lookup columns. */
 export interface Uniqueness {
   /**
-   * `wider`: an index has them, and others that may differ. `partial`: it has them, for the rows that meet a condition. `other`: it has some of them,
-   * or an expression, and may refuse the row.
+   * `partial`: an index covers the columns, but has a `where`. `wider`: an index has these columns plus others. `other`: an index has some
+   * of them, or an expression, and may reject a duplicate.
    */
   readonly kind: 'unique' | 'partial' | 'wider' | 'other' | 'none';
-  /** Of the index, where they are known. */
+  /** The columns of the unique index, if known. */
   readonly columns?: readonly string[] | undefined;
 }
 
-/** Undefined where no migration creates the table. */
+/** Returns undefined if there is no relevant index and no migration creates the table. */
 export function uniquenessIn(project: ProjectFacts, table: string, columns: readonly string[]): Uniqueness | undefined {
   const { indexes, isCreated } = tableAfter(changesOf(project, table), table);
   const within = indexes.filter((index) => index.columns.length > 0 && index.columns.every((column) => columns.includes(column)));
@@ -43,7 +43,7 @@ export function uniquenessIn(project: ProjectFacts, table: string, columns: read
   return isCreated ? { kind: 'none' } : undefined;
 }
 
-/** Those of the migrations that name the table, now or formerly, in the order of their versions. */
+/** Returns the changes of all migrations that mention the table under its current or a former name, in version order. */
 function changesOf(project: ProjectFacts, table: string): readonly Change[] {
   const names = new Set([table]);
   const migrations = new Map<string, readonly Change[]>();
@@ -76,7 +76,7 @@ function tableAfter(changes: readonly Change[], wanted: string) {
       case 'add index':
         table.indexes = [...table.indexes, change.index];
         break;
-      // An index keeps its name when its table or a column gets another, and SQL drops it by that alone.
+      // Search all tables: an index keeps its name when its table or a column is renamed, and SQL drops it by name alone.
       case 'drop index':
         for (const each of tables.values()) each.indexes = each.indexes.filter(({ name }) => name !== change.name);
         break;
@@ -131,7 +131,7 @@ function changesOfIndex(file: FileFacts, call: Call): readonly Change[] {
   const table = nameOf(first);
   if (table === undefined) return [];
   const items = (given?.kind === 'list' ? given.items : given ? [given] : []).map((item) => nameOf(item) ?? '?');
-  // As Ecto names it.
+  // Fall back to Ecto's default index name.
   const name =
     nameOf(keywordValue(options, 'name')) ??
     [table, ...items, 'index'].map((part) => part.replace(/\W/g, '_').replace(/(?<!_)_+$/, '')).join('_');

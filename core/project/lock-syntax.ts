@@ -1,4 +1,4 @@
-/** What breaks a `mix.lock`: an unresolved merge, or a hand edit that leaves a quote or a bracket open. */
+/** Detects syntax errors in `mix.lock`: unresolved merge conflicts, and unbalanced quotes or brackets. */
 import { type ReadProblem, syntaxError } from '../text/problem';
 
 const closers: Readonly<Record<string, string>> = { '{': '}', '[': ']' };

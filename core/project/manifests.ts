@@ -1,4 +1,4 @@
-/** Files that say what a project is: which they are, and those that are not Elixir as files that findings may stand in. */
+/** Classifies a project's build, config and deployment files, and wraps the non-Elixir ones so that findings can be reported in them. */
 import { Lexer } from 'yaml';
 import { isFetchedOrBuilt } from '../analysis/sources/file-role';
 import type { Comment, FileFacts } from '../elixir/facts';
@@ -8,24 +8,26 @@ const notDeployed =
 const elixirManifest = /(?:^|\/)(?:mix\.exs|config\/(?:.*\/)?[^/]+\.exs|rel\/config\.exs)$/;
 
 /**
- * Whether a file, by its path relative to the project's root, is one that says what the project is: a manifest, configuration, release
- * or deployment file. Of these the Elixir files go into the `sources` of a project, the others into its `texts`.
+ * Whether a root-relative path is a Mix, config, release or deployment file. Elixir ones go into a project's `sources`, and the rest into
+ * its `texts`.
  */
 export function isProjectFile(path: string): boolean {
   if (isFetchedOrBuilt(path)) return false;
   return elixirManifest.test(path) || (!notDeployed.test(path) && kindOf(path) !== undefined);
 }
 
-/** Whether findings may stand in a file although it is not Elixir: `vm.args`, `env.sh`, Dockerfiles, `fly.toml` and YAML, not lock files and scripts. */
+/**
+ * Whether this is a non-Elixir file that can have findings: `vm.args`, `env.sh`, a Dockerfile, `fly.toml` or YAML. Lock files and scripts
+ * cannot.
+ */
 export function isManifest(path: string): boolean {
   const kind = kindOf(path);
   return kind !== undefined && ['image', 'fly', 'flags', 'shell', 'yaml'].includes(kind) && !path.startsWith('../') && isProjectFile(path);
 }
 
-/** The `mix.exs` of another project of the repository, by its path from this one. Only its text is read. */
+/** Whether the relative path is the `mix.exs` of another project in the repository. Such files are read as text, not parsed. */
 export const isNeighbour = (path: string): boolean => path.startsWith('../') && path.endsWith('/mix.exs');
 
-/** By its name. */
 export function isElixir(path: string): boolean {
   return /\.exs?$/.test(path);
 }
@@ -33,15 +35,15 @@ export function isElixir(path: string): boolean {
 export type Subject = 'elixir' | 'manifest';
 
 /**
- * What a file is linted as; the path is relative to its project. Without a project a manifest says nothing. A file whose name says nothing is Elixir:
- * somebody asks for it.
+ * Returns how to lint the file at a project-relative path, or undefined to skip it. Manifests need a project. An unrecognised file counts
+ * as Elixir, since the user asked for it explicitly.
  */
 export function subjectOf(path: string, hasProject: boolean): Subject | undefined {
   if (isElixir(path) || kindOf(path) === undefined) return 'elixir';
   return hasProject && isManifest(path) ? 'manifest' : undefined;
 }
 
-/** What a file that is not Elixir is read as. `template` is Helm's; of `other` files only the names of the variables that they mention count. */
+/** The format of a non-Elixir file. `template` is a Helm helper template. `other` files are only searched for variable names. */
 export type ManifestKind =
   | 'lock'
   | 'tools'
@@ -56,11 +58,11 @@ export type ManifestKind =
   | 'env'
   | 'other';
 
-/** By its path, JSON for ECS or Kubernetes. */
+/** Matches paths that suggest that a JSON file is for ECS or Kubernetes. */
 const deploymentJson =
   /task[-_.]?def|container[-_]?def|(?:^|[/._-])ecs[/._-]|cloudformation|(?:^|\/)(?:\.aws|\.?k8s|kube|kubernetes)\/|(?:^|\/)deploy\/(?:[\w-]{1,50}[-_.])?(?:task|service|deployment)\./i;
 
-/** By the name of the file, and for releases by its folder; undefined for Elixir and everything else. */
+/** Classifies a file by its name and folder. Returns undefined for Elixir files and unrecognised ones. */
 export function kindOf(path: string): ManifestKind | undefined {
   const name = path.slice(path.lastIndexOf('/') + 1);
   if (name === 'mix.lock') return 'lock';
@@ -88,14 +90,14 @@ function isDockerfile(name: string): boolean {
   return !isOther && /^(?:docker|container)file(?:[._-][\w.-]+)?$|\.(?:docker|container)file$/i.test(name);
 }
 
-/** Whether a deployment file is, by its name, for development, tests or as a sample: `docker-compose.dev.yml`. */
+/** Whether the path marks a deployment file as being for development, tests or an example: `docker-compose.dev.yml`. */
 export function isForTrial(path: string): boolean {
   return /(?:^|[/._-])(?:dev|devel|development|tests?|local|ci|e2e|override|examples?|samples?|templates?|backup|bak|old)(?:[/._-]|$)/i.test(
     path,
   );
 }
 
-/** The file as rules that run last and comments see it: its text and comments, and no Elixir. */
+/** Builds `FileFacts` for a manifest with only its text and comments, for suppression comments and the rules that run last. */
 export function manifestFacts(path: string, text: string): FileFacts {
   return {
     path,
@@ -114,7 +116,7 @@ export function manifestFacts(path: string, text: string): FileFacts {
 }
 
 function commentsIn(kind: ManifestKind | undefined, text: string): readonly Comment[] {
-  // Comments matter where they turn rules off.
+  // Comments are only needed for `netsplit:` suppressions.
   if (!text.includes('netsplit:')) return [];
   if (kind === 'yaml') return yamlComments(text);
   return [...text.matchAll(comments[kind ?? 'shell'] ?? hashComment)].flatMap((match) => {
@@ -124,23 +126,23 @@ function commentsIn(kind: ManifestKind | undefined, text: string): readonly Comm
   });
 }
 
-/** From a `#` after white space to the end of the line; quoted text, which may hold one, is passed over. */
+/** Captures a `#` comment in group 1. Also consumes escapes and quoted strings, so that a `#` inside them is skipped. */
 const hashComment = /\\[\s\S]|"(?:[^"\\]|\\[\s\S])*"|'[^']*'|(?:^|(?<=\s))(#[^\r\n]*)/gm;
 
 const comments: Readonly<Partial<Record<ManifestKind, RegExp>>> = {
-  // Docker knows no comment behind an instruction.
+  // Dockerfiles have no trailing comments.
   image: /^[ \t]*(#[^\r\n]*)/gm,
   flags: /"[^"\r\n]*"|'[^'\r\n]*'|(?:^|(?<=\s))((?:#|%%)[^\r\n]*)/gm,
 };
 
-/** What the lexer puts among the text: a document, the end of a flow collection, and, last, that a scalar follows. */
+/** The control characters that the YAML lexer inserts for a document start, the end of a flow collection, and an upcoming scalar. */
 const marks = ['\x02', '\x18', '\x1f'];
 
 function yamlComments(text: string): readonly Comment[] {
   const found: Comment[] = [];
   let at = 0;
   let isScalar = false;
-  // YAML knows none of the marks; where the file holds one, it counts as another character that YAML does not know.
+  // If the file itself contains a marker character, swap it for another invalid character, so that it is not taken for the lexer's.
   const lexed = marks.reduce((rest, mark) => rest.replaceAll(mark, '\x01'), text);
   for (const lexeme of new Lexer().lex(lexed)) {
     if (marks.includes(lexeme)) {

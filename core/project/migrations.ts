@@ -1,4 +1,4 @@
-/** What a deployment says about who runs the migrations of the database: every instance when it starts, or somebody once. */
+/** Detects when a deployment runs database migrations: at the start of every instance, or once per deploy. */
 
 import type { Place } from '../text/positions';
 import { isForTrial } from './manifests';
@@ -7,7 +7,7 @@ import type { TextFile } from './text-files';
 export interface MigrationsOfDeployment {
   /** Commands that migrate and then start the node. */
   readonly atStart: readonly Place[];
-  /** A release command or a job does it, once for each deployment. */
+  /** Whether a Fly release command or a Kubernetes Job migrates once per deploy. */
   readonly once: boolean;
 }
 
@@ -32,16 +32,16 @@ export function migrationsOf(texts: readonly TextFile[]): MigrationsOfDeployment
   return { atStart: atStart.map(({ path, range }) => ({ path, range })), once };
 }
 
-/** Where Helm keeps its manifests. */
+/** Matches Helm's `templates/` folder, which holds real manifests despite its name. */
 const chart = /\/templates\/(?=[^/]+$)/;
 
-/** `bin/shop eval "Shop.Release.migrate()" && bin/shop start`, `bin/migrate && bin/server`. */
+/** Matches a command that migrates and then starts the node, such as `bin/migrate && bin/server`. */
 const inOneLine = /\bbin\/[^\n]{0,200}migrat[^\n]{0,100}(?:&&|;)\s*(?:exec\s+)?\S*bin\/\S+/i;
 const migrating = /\bbin\/\S*\s+(?:eval|rpc|command)\b.*migrat|\bbin\/migrate\b|\becto\.migrate\b/i;
 
 const nameOf = (path: string): string => path.slice(path.lastIndexOf('/') + 1);
 
-/** The lines that are no comments. */
+/** Returns the lines that are neither blank nor comments, with their locations. */
 function lines(path: string, text: string): readonly (Place & { readonly line: string })[] {
   return [...text.matchAll(/^[ \t]*([^\s#][^\r\n]{0,2000})/gm)].map((match) => {
     const [whole, line = ''] = match;

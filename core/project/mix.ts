@@ -1,4 +1,4 @@
-/** `mix.exs` and `mix.lock` → the application, its dependencies with locked versions, its releases. */
+/** Reads the application name, dependencies and releases from `mix.exs`. */
 
 import { branchEndsOf, clausesCalledBy, definitionsOf, reachedFrom } from '../analysis/values/data-flow';
 import { evaluate } from '../analysis/values/evaluation/evaluate';
@@ -17,7 +17,7 @@ export interface MixFacts {
   /** Directory of an umbrella's applications, relative to the file. */
   readonly appsPath?: string;
   readonly configPath?: string;
-  /** Of its description as a package: others run it on what it allows, not on what its authors use. */
+  /** The range of the `package:` value, which marks the project as a published library. */
   readonly packageRange?: Range;
   readonly dependencies: readonly MixDependency[];
   /** Names of `releases:`. */
@@ -30,13 +30,13 @@ export interface MixFacts {
 export interface MixDependency {
   readonly name: string;
   readonly requirement?: string;
-  /** From a repository or a folder: `path:`, `git:`, `github:`. */
+  /** Whether the source is `path:`, `git:` or `github:` instead of Hex. */
   readonly isElsewhere?: true;
-  /** Of `path:`; empty where it is computed. */
+  /** The value of `path:`, or an empty string if it is computed. */
   readonly folder?: string;
-  /** `path:` is given in only some branches of its options; the others take it from Hex or Git. */
+  /** Whether only some branches give a `path:`, while others fetch the dependency from Hex or Git. */
   readonly isFolderOptional?: true;
-  /** Of `only:`, or of the branch that adds it. */
+  /** The Mix environments from `only:`, or from the branch that adds the dependency. */
   readonly only?: readonly string[];
   readonly range: Range;
 }
@@ -93,8 +93,8 @@ function cookieOf({ name, value, expr }: Entry): MixFacts['cookies'] {
 // --- dependencies
 
 /**
- * Dependencies are searched for, not evaluated: everything that has the form of one in `deps:` and in the functions and attributes
- * that it is put together from, whatever the conditions.
+ * Collects every dependency-shaped tuple in `deps:` and in the functions and attributes that it uses. This is a syntactic search, so it
+ * includes conditional dependencies.
  */
 function dependenciesOf(file: FileFacts, module: ModuleDef, project: FunctionDef): readonly MixDependency[] {
   const functions = groupBy(module.functions, ({ name }) => name);
@@ -105,7 +105,7 @@ function dependenciesOf(file: FileFacts, module: ModuleDef, project: FunctionDef
     const isOwn = (e.kind === 'call' || e.kind === 'capture') && e.module === module.name;
     return [...children(e), ...(isOwn ? bodiesOf(e.name) : definitionsOf(file, e))];
   });
-  // `local_dep(:core, "apps/core")`, where the function returns a dependency of the name that it is given.
+  // Handles helpers that build a dependency tuple from their first argument, as in `local_dep(:core, "apps/core")`.
   const builtBy = ({ name, args: [first], range }: Call): readonly MixDependency[] =>
     bodiesOf(name)
       .flatMap((body) => [...descendants(body)])
@@ -116,7 +116,7 @@ function dependenciesOf(file: FileFacts, module: ModuleDef, project: FunctionDef
   return [...parts].flatMap((e) => declaredBy(e) || []).sort((a, b) => a.range.start - b.range.start);
 }
 
-/** The value of the `deps:` pair, wherever in the body of `project/0` it stands. */
+/** Returns the value of the first `deps:` pair anywhere in the body of `project/0`. */
 const depsOf = (body: Expr): Expr | undefined => [...descendants(body)].flatMap((e) => keywordValue(e, 'deps') ?? [])[0];
 
 const options: ReadonlySet<string> = new Set(

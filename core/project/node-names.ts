@@ -1,11 +1,11 @@
-/** What the configured node names say about how many nodes run a project. */
+/** Infers from the configured node names whether the project runs on only one node. */
 
 import { textOf } from '../analysis/values/evaluation/value';
 import type { ProjectFacts } from './project';
 
 const baseNameOf = (node: string | undefined): string | undefined => node?.split('@')[0];
 
-/** Whether a fixed list of hosts has the name of this release once, beside other names: a cluster of services with one node each. */
+/** Whether a static host list has this release's basename exactly once among others, as in a cluster of single-node services. */
 export function isOnlyNodeOfItsName({ config, release }: Pick<ProjectFacts, 'config' | 'release'>): boolean {
   const own = baseNameOf(release.find(({ name }) => name === 'RELEASE_NODE')?.value);
   return config.some(({ keys, evaluated }) => {

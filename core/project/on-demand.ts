@@ -10,17 +10,17 @@ import { functionsThat, takesOver } from '../libraries/functions';
 import type { Place, Range } from '../text/positions';
 import { specPartsOf } from './children';
 
-/** It stands at the call of `start_child`, or of the function around it that is given the specification. */
+/** A dynamically started child, located at the `start_child` call or at the call to a wrapper that receives the spec. */
 export interface StartedChild extends Place {
   /** Full name of the module that is started. */
   readonly module: string;
-  /** Where it is written what `start_link` is given. */
+  /** The source range of the argument for the child's `start_link`. */
   readonly argument?: Range;
-  /** Of the specification, unless it leaves that to the module: `temporary`. */
+  /** The spec's restart strategy, such as `temporary`. Absent if the module's own `child_spec` decides. */
   readonly restart?: string;
-  /** The function that starts it: `Module.function`. */
+  /** The function that starts the child, as `Module.function`. */
   readonly by: string;
-  /** The name that `start_child` is given, if it is a constant. */
+  /** The supervisor name passed to `start_child`, if it is a constant. */
   readonly supervisor?: string | undefined;
   /** Whether its supervisor starts it again on another node. */
   readonly isTakenOver: boolean;
@@ -28,11 +28,11 @@ export interface StartedChild extends Place {
 
 const starts = functionsThat('starts child').map((name) => `${name}/2`);
 
-/** What is started on demand. */
+/** Returns the children that the project starts with `start_child`. */
 export const startedOnDemand = onceFor((code: Code): readonly StartedChild[] =>
   code.gather(['start_child'], startsIn).flatMap(({ by, children, parameter, ...under }) => {
     if (parameter === undefined) return children.map((child) => ({ ...child, ...under }));
-    // A function of a supervisor of the project's own, which is given the specification.
+    // The spec is a parameter of a wrapper around `start_child`, so take it from the wrapper's callers.
     const passed = code.gatherCalling(by, passedChildrenIn).filter(({ to, at, child }) => to === by && at === parameter && child.by !== by);
     return passed.map(({ child }) => ({ ...child, ...under }));
   }),
@@ -66,7 +66,7 @@ function childAt(file: FileFacts, call: Call, spec: Expr): readonly Omit<Started
 
 const functionAround = (file: FileFacts, e: Expr): string => `${moduleOf(file, e)?.name}.${functionClauseOf(file, e)?.def.name}`;
 
-/** What a child specification starts: `Module`, `{Module, argument}`, a map, or one that is made of another. */
+/** Parses a child spec: `Module`, `{Module, argument}`, a map, or a `child_spec` call. */
 export function childOf(file: FileFacts, spec: Expr): Pick<StartedChild, 'module' | 'argument' | 'restart'> | undefined {
   if (spec.kind === 'call' && calledName(spec) === 'Supervisor.child_spec' && spec.args[0]) {
     const child = childOf(file, definitionOf(file, spec.args[0]));
@@ -83,7 +83,7 @@ export function childOf(file: FileFacts, spec: Expr): Pick<StartedChild, 'module
   };
 }
 
-/** `restart: :temporary` of a specification or of what `use GenServer` is given. */
+/** Reads the `restart:` option of a child spec or of `use GenServer`. */
 export function restartIn(options: Expr | undefined): { readonly restart?: string } {
   const restart = keywordValue(options, 'restart');
   return restart?.kind === 'atom' ? { restart: restart.value } : {};

@@ -1,4 +1,4 @@
-/** Finds what a project calls the modules and processes that the commands of an investigation name. */
+/** Finds the project's real names for placeholders such as `MyApp.Repo` in troubleshooting commands. */
 import { roleOf } from '../analysis/sources/file-role';
 import { declaredKinds } from '../libraries/kinds';
 import { placeholdersByStart, placeholdersByUse } from '../libraries/placeholders';
@@ -6,7 +6,7 @@ import { findParts } from './parts';
 import type { ProjectFacts } from './project';
 import { type Site, startsOf, usesOf } from './sites';
 
-/** A name is known only if the project has exactly one candidate: a command on the wrong process would mislead. */
+/** Resolves a placeholder only if the project has exactly one match, since a command run on the wrong process would mislead. */
 export function ownNamesOf(project: ProjectFacts): Readonly<Record<string, string>> {
   const around = { project };
   const inProduction = <Item extends { readonly path: string }>(items: readonly Item[]) =>

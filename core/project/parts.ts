@@ -1,4 +1,4 @@
-/** Finds the distributed parts of a project in the ways that the files of the libraries name. The review and the hover both ask here. */
+/** Finds a project's distributed components (parts) with the detection patterns in `core/libraries`. Used by the review and by hovers. */
 
 import { roleOf } from '../analysis/sources/file-role';
 import { type Code, partsOf } from '../analysis/summaries/project-code';
@@ -16,15 +16,15 @@ import { type Around, constantsOf, type Given, gatherAround, type Site, siteOf, 
 import { type ClusterName, clusterNameOf, nameOfStart, registrars } from './usage/cluster-names';
 import { remotenessOf } from './usage/remote-targets';
 
-/** One place of a part: a name, a table, a machine, a scheduler. */
+/** One occurrence of a distributed component, such as a registered name, a table, a state machine or a scheduler. */
 export interface Part extends Site {
   readonly kind: PartKind;
   readonly trace: Trace;
-  /** As a developer would call it, with code between back ticks. */
+  /** The display name, with code in backticks. */
   readonly name: string;
 }
 
-/** The parts of a kind and of its variants. What is only run by hand or in tests is none. */
+/** Finds the parts of a kind and its variants. Skips tests and scripts, except for the current file. */
 export function findParts(kind: PartKind, around: Around): readonly Part[] {
   const parts: Part[] = [];
   for (const trace of kind.found ?? []) {
@@ -42,7 +42,7 @@ export function findParts(kind: PartKind, around: Around): readonly Part[] {
   return parts;
 }
 
-/** The text with what the site gives in place of `{0}`, `{name}` and `{module}`; undefined where it does not give all of it. */
+/** Expands `{0}`, `{name}` and `{module}` from the site. Returns undefined if any placeholder has no value. */
 export function filled(template: string, { given, within }: Site): string | undefined {
   const pieces = template
     .split(/\{(\w+)\}/)
@@ -58,7 +58,7 @@ export function holds(when: When, site: Site, around: Around): boolean {
   });
 }
 
-/** Undefined where what the condition asks for is not there. */
+/** Returns the constants to compare with the condition's `is` and `isNot`, or undefined if its presence test fails. */
 function constantsFor(condition: Condition, site: Site, { project }: Around): readonly string[] | undefined {
   if ('given' in condition) return site.given[condition.given]?.constants;
   if (!project) return undefined;
@@ -80,7 +80,7 @@ function constantsFor(condition: Condition, site: Site, { project }: Around): re
   return children.get(site.within)?.some((place) => isOnOneNode(project, place)) ? [] : undefined;
 }
 
-/** The first module with such a function, as `name/arity`. */
+/** Returns the first production module that defines the function, given as `name/arity`. */
 export function definerOf(defined: string, code: Code): string | undefined {
   const functions = code.filesWith([defined.replace(/\/\d+$/, '')]).flatMap((file) => file.functions);
   return functions.find(({ path, name, arity }) => `${name}/${arity}` === defined && roleOf(path) === 'production')?.module;
@@ -131,7 +131,7 @@ function namesOf(registry: string, around: Around): readonly Site[] {
 const givenNamesIn = (file: FileFacts): readonly Site[] =>
   collect(file.exprs, (e) => nameGivenBy(file, e) ?? []).map(({ registry, at, term }) => siteOf(file, registry, at.range, [term]));
 
-/** `name: …` of a start or a child, `Keyword.put(options, :name, …)`, the first argument of `:gen_server.start_link/4`. */
+/** Returns the cluster-wide name given by a `name:` option, by `Keyword.put(options, :name, …)`, or to `:gen_server.start_link/4`. */
 function nameGivenBy(file: FileFacts, e: Expr): ClusterName | undefined {
   if (e.kind === 'pair') return isAtom(e.key, 'name') ? clusterNameOf(file, e.value) : undefined;
   if (e.kind !== 'call') return undefined;

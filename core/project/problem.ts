@@ -1,8 +1,8 @@
-/** What kept a file that is not Elixir from being understood in full. */
+/** Reports parse errors in a project's non-Elixir files. */
 import type { ReadProblem } from '../text/problem';
 import { type TextFile, textFileOf } from './text-files';
 
-/** `path` is relative to the project. Nothing is said of templates, or of the YAML of other tools. */
+/** Returns the parse error of the file at a project-relative path. Ignores templates, and YAML that belongs to other tools. */
 export function manifestProblemOf(path: string, text: string): ReadProblem | undefined {
   const file = textFileOf(path, text);
   if (!file?.facts.error || isTemplate(file)) return undefined;
@@ -14,6 +14,6 @@ const deploymentKeys = /^["']?(?:apiVersion|kind|services)["']?\s*:/m;
 function isTemplate({ path, text, kind }: TextFile): boolean {
   if (kind === 'lock') return false;
   if (/\.(?:eex|erb|j2|jinja2?|tpl|tmpl|template|in)(?:\.|$)/i.test(path)) return true;
-  // Go templates, Jinja, EEx and ERB; then `envsubst` where a key, a line or a bare TOML value would be.
+  // Matches Go template, Jinja, EEx and ERB tags, or an `envsubst` variable at the start of a line or as a bare TOML value.
   return /\{\{|\{%|<%|^[ \t]*(?:\$[{(A-Z]|%\{)/m.test(text) || (kind === 'fly' && /=[ \t]*\$/.test(text));
 }

@@ -1,4 +1,7 @@
-/** Code that does not run in production: Mix does not compile it, or only development and tests select it. In doubt, code runs. */
+/**
+ * Detects code that never runs in production, because Mix does not compile it or only dev and test reach it. Code is assumed to run unless
+ * proven otherwise.
+ */
 
 import { type CallSite, callersOfFunction, callSitesInFunction, placeOf, stepAt } from '../analysis/calls/call-graph';
 import { byUse, everyWay, waysTo } from '../analysis/solver/ways';
@@ -18,12 +21,12 @@ import { isUnconditional } from './config';
 import { bitOf, environmentsOfPath, isAmong } from './environment';
 import type { ConfigEntry, ProjectFacts } from './project';
 
-/** The place is the branch, or the entry of `mix.exs`, that leaves the code out. */
+/** The reason why code is excluded from production, located at the responsible branch or `mix.exs` option. */
 export interface Exclusion extends Place {
   readonly why: string;
 }
 
-/** Why production does not run the code at a place. Without a project, `code` is that of the one file. */
+/** Returns why the code at `place` does not run in production, or undefined if it may. Without a project, `code` covers a single file. */
 export function exclusionOf(code: Code, project: ProjectFacts | undefined, place: Place): Exclusion | undefined {
   const mix = project && leftOutBy(code, project.apps, place.path);
   if (mix) return { why: 'Not compiled for production.', path: mix.path, range: mix.range };
@@ -37,13 +40,16 @@ export function exclusionOf(code: Code, project: ProjectFacts | undefined, place
   }
 }
 
-/** A place, with the function around it. A child has the module that supervises it instead. */
+/** A location with its enclosing function or, for a child spec, its supervisor. */
 interface Site extends Place {
   readonly function?: Summary | undefined;
   readonly supervisor?: string | undefined;
 }
 
-/** The branch around the place, or one on each way that calls it or starts its process. Code without a caller has no such way. */
+/**
+ * Returns a non-production branch that encloses `place`, or one of those that guard every path that calls it or starts its process. Code is
+ * not excluded merely for having no callers.
+ */
 function branchOnEveryWay(code: Code, project: ProjectFacts | undefined, place: Place): Place | undefined {
   const own = code.gatherIn(place.path, clausesIn).find(({ range }) => contains(range, place.range));
   const fn = own && code.functionsNamed(own.name).find(({ arity }) => arity === own.arity);
@@ -73,7 +79,7 @@ const siteOf = (site: CallSite): Site => ({ ...placeOf(site), function: site.fun
 const clausesIn = (file: FileFacts) =>
   functionsIn(file).flatMap((def) => def.clauses.map(({ clause }) => ({ name: fullNameOf(def), arity: def.arity, range: clause.range })));
 
-/** The child lists that have the module, and the calls that start it. */
+/** Returns the child specs and calls that start the module. */
 function startsOf({ code, children: listed }: ProjectFacts, module: string): readonly Site[] {
   const places = listed.get(module) ?? [];
   const isStart = (site: CallSite): boolean => {
@@ -93,7 +99,9 @@ const hasChildOff = (project: ProjectFacts): boolean =>
     [...project.children.values()].flat().some((child) => branchOfChild(project.code, project, child)),
   );
 
-/** A branch on every way from a child, through variables and private functions, to its supervisor. */
+/**
+ * Returns a non-production branch if one guards every path from the child spec, through variables and private functions, to its supervisor.
+ */
 function branchOfChild(code: Code, project: ProjectFacts | undefined, { path, range }: Place): Place | undefined {
   const ways = code.gatherIn(path, waysOfChildren).filter(({ start }) => start === range.start);
   const branches = ways.map(({ uses }) => firstFound(uses, (use) => branchAround(code, project, { path, range: use })));
@@ -120,12 +128,15 @@ function branchesIn(file: FileFacts) {
   return [...branches, ...clauses].flatMap(([{ range }, test]) => (test ? { path: file.path, range, test } : []));
 }
 
-/** A setting that is off everywhere is a feature that nobody has turned on yet, so another environment must pass the test. */
+/**
+ * Whether the branch is off in production but may run in dev or test. A branch that is off everywhere may be a feature that is not enabled
+ * yet.
+ */
 function isOff(code: Code, project: ProjectFacts | undefined, { test }: ReturnType<typeof branchesIn>[number]): boolean {
   const passesWith = (environment: string): boolean | undefined =>
     passes(test, ({ subject, among }: Comparison) => {
       if (subject === 'environment') return isAmong(environment, among);
-      // The users of a package have their own settings.
+      // A library's settings are unknown, because its users supply their own config.
       const values = project && !project.package ? valuesOf(project.config, subject, environment) : [undefined];
       const [first, ...others] = values.map((value) => (value === undefined ? undefined : among.includes(value)));
       return others.every((each) => each === first) && first !== undefined && !isPutAtRunTime(code, subject) ? first : undefined;
@@ -155,7 +166,7 @@ function valuesOf(config: readonly ConfigEntry[], { app, keys, fallback }: Setti
   return values;
 }
 
-/** Also of `config_env()` and `config_env() == :dev`. */
+/** Returns a config entry's value in an environment. Also evaluates `config_env()` and `config_env() == :dev`. */
 function valueIn({ value, evaluated }: ConfigEntry, environment: string): string | undefined {
   if (value.kind !== 'binary' || !/^[=!]=$/.test(value.operator)) return isEnvironment(evaluated) ? environment : textOf(evaluated);
   const { left, right, operator } = value;

@@ -1,4 +1,4 @@
-/** What is known of a project beyond one file: types. Built by `build.ts` from texts and facts. */
+/** The types of project-wide facts, which `build.ts` computes, and helpers to query them. */
 
 import type { Sources } from '../analysis/sources/source-file';
 import type { Code } from '../analysis/summaries/project-code';
@@ -12,29 +12,29 @@ import type { MigrationsOfDeployment } from './migrations';
 import type { TextFile } from './text-files';
 
 /**
- * The environments of Mix. Where one is optional, undefined says that production is among several; `dev` also stands for development and
- * test together, `prod` also for an environment like it (`staging`).
+ * A Mix environment. `dev` also covers dev and test together, and `prod` also covers similar ones such as `staging`. In an optional
+ * property, undefined means production and at least one other.
  */
 export type Environment = 'dev' | 'test' | 'prod';
 
 export interface ProjectFacts {
-  /** Directory of the `mix.exs` (of the umbrella's, where there is one), as the host names it. */
+  /** The directory of the root `mix.exs` (the umbrella's, if any), in the host's notation. */
   readonly root: string;
   readonly umbrella: boolean;
   readonly apps: readonly App[];
-  /** By name: what `mix.exs` files ask for and what `mix.lock` holds. */
+  /** The dependencies from all `mix.exs` files and `mix.lock`, by name. */
   readonly dependencies: ReadonlyMap<string, Dependency>;
-  /** Lowest OTP major the project says it runs on, and where it says so. */
+  /** The lowest OTP major version that the project supports, and the location that declares it. */
   readonly otp: (Place & { readonly major: number }) | undefined;
   readonly elixir?: Place & { readonly requirement: string };
-  /** Settings of `config/*.exs` in Mix's order: of two with the same path and environment the later one holds. */
+  /** The settings of `config/*.exs` in Mix's order. For the same keys and environment, the later entry wins. */
   readonly config: readonly ConfigEntry[];
   readonly topologies: readonly Topology[];
-  /** What deployment files say about how many instances run, without those of well-known other programs; an autoscaler's limits are two. */
+  /** Instance counts from deployment files, excluding third-party services. An autoscaler gives two entries: its minimum and maximum. */
   readonly replicas: readonly (Place & { readonly count: number; readonly kind: string; readonly name?: string })[];
   /**
-   * Release and VM settings: `-setcookie`, `-proto_dist`, `RELEASE_DISTRIBUTION`, … from `rel/*`, by flag or variable. `valueRange` is known of
-   * those that do not stand in Elixir; `replaces`: it is set only where it has a value already.
+   * VM flags and release variables, such as `-setcookie` and `RELEASE_DISTRIBUTION`. `valueRange` is absent for those set in Elixir files.
+   * `replaces` marks an assignment that runs only if the variable is already set.
    */
   readonly release: readonly (Place & {
     readonly name: string;
@@ -42,40 +42,45 @@ export interface ProjectFacts {
     readonly valueRange?: Range;
     readonly replaces?: true;
   })[];
-  /** Names of its releases: those of `mix.exs`, else of the application; none where Distillery builds them. */
+  /** The release names in `mix.exs`, or else the application's name. Empty if the project uses Distillery. */
   readonly releaseNames: readonly string[];
   readonly releases: readonly Release[];
-  /** Its files that are not Elixir, and the deployment files of the repository above it, whose paths start with `../`. For `formation`. */
+  /** The project's non-Elixir files, plus the enclosing repository's deployment files, whose paths start with `../`. */
   readonly deploymentFiles: readonly TextFile[];
-  /** The text of `mix.exs` of each other project of the repository. Their nodes may be in the same cluster, and no edit reaches them. */
+  /** The `mix.exs` texts of the repository's other projects. Their nodes may join the same cluster, but edits cannot change their code. */
   readonly neighbours: readonly string[];
   readonly migrations: MigrationsOfDeployment;
-  /** Voting members or nodes, where the project says how many. */
+  /** The number of nodes or voters, if the project declares one consistently. */
   readonly clusterSize: (Place & { readonly size: number }) | undefined;
-  /** The `package:` of a library: others run it, in clusters that its own files know nothing of. A deployed project is no library. */
+  /**
+   * The location of `package:` if the project is a library, which others may run in any kind of cluster. Undefined for a deployed project.
+   */
   readonly package: Place | undefined;
-  /** Evidence that this project's nodes talk to each other; empty: no sign of a cluster. */
+  /** Evidence that the project's nodes communicate. Empty if nothing suggests a cluster. */
   readonly signs: readonly (Place & { readonly what: string })[];
-  /** Whether there are any. Whoever asks only this is not linted again when one moves. */
+  /** Whether `signs` is non-empty. Reading only this avoids linting a file again when a sign merely moves. */
   readonly hasSigns: boolean;
-  /** The text of one of its files, for suggestions that edit it. */
+  /** Returns the text of a project file, for suggestions that edit it. */
   textOf(path: string): string | undefined;
   readonly sources: Sources;
-  /** The project as it would be with these texts, by path. */
+  /** Returns the facts that the project would have if the given files, keyed by path, had these contents. */
   supposing(texts: ReadonlyMap<string, string>): ProjectFacts;
-  /** What was read of its Elixir files for those of these facts that are not computed on demand. */
+  /** A record of the source reads behind the eagerly computed facts, for cache invalidation. */
   readonly read: Read | undefined;
-  /** Whatever is asked of its Elixir files. */
+  /** The interface for queries across the project's Elixir files. */
   readonly code: Code;
-  /** Every module named in a child list of a supervisor, or in the `child_spec` of another one; the place of a wrapper holds that of its child. */
+  /**
+   * The child spec locations of each module that a child list, or another module's `child_spec`, starts. A wrapper's range contains its
+   * child's.
+   */
   readonly children: ReadonlyMap<string, readonly ChildPlace[]>;
 }
 
 export interface Release {
   readonly name: string;
-  /** `rel_templates_path`. */
+  /** The release's `rel_templates_path`. */
   readonly templates?: string;
-  /** In `mix.exs`. It has a value if it is a literal. */
+  /** The release's `cookie:` option in `mix.exs`. `value` is set only for a literal. */
   readonly cookie?: { readonly value?: string; readonly range: Range };
 }
 
@@ -84,11 +89,11 @@ export interface ChildPlace extends Place {
   readonly supervisor: string | undefined;
 }
 
-/** What is known beside the file that a question is about. */
+/** The project-level information available while one file is analysed. */
 export interface ProjectContext {
-  /** Absent for a lone file: then nothing is proven by absence. */
+  /** Absent for a standalone file. Not finding something in the code then proves nothing. */
   readonly project?: ProjectFacts;
-  /** The user's own wrappers of remote calls, as `Module.function`: they handle failure and time. */
+  /** The user's wrappers around remote calls, as `Module.function`. They are assumed to handle failures and timeouts. */
   readonly rpcWrappers: readonly string[];
 }
 
@@ -105,30 +110,30 @@ export interface Dependency {
   readonly locked?: string;
   /** From `mix.exs`: `~> 2.0`. */
   readonly requirement?: string;
-  /** Taken from a revision of a repository or from a folder: no version tells what it has. */
+  /** Whether the dependency comes from a Git revision or a local path, so that no version number describes its API. */
   readonly unreleased?: true;
-  /** Environments of `only:`. */
+  /** The Mix environments in the `only:` option. */
   readonly only?: readonly string[];
   readonly place?: Place;
 }
 
 export interface ConfigEntry extends Place {
   readonly app: string;
-  /** Keys from the application's environment down: `['topologies', 'k8s', 'strategy']`; module names as written in full. */
+  /** The key path below the application, such as `['topologies', 'k8s', 'strategy']`. Module keys are fully qualified. */
   readonly keys: readonly string[];
-  /** The literal, also where a variable names it; `range` is the entry as written, key and value. */
+  /** The value's expression, resolved through variables. The entry's own `range` covers the key and the value as written. */
   readonly value: Expr;
   readonly evaluated: Value;
-  /** How many `if`, `case` and `cond` it stands in. */
+  /** The number of enclosing `if`, `case` and `cond` expressions. */
   readonly conditions: number;
   readonly keyRange: Range;
   readonly environment?: Environment;
 }
 
-/** One libcluster topology, wherever it stands. */
+/** A libcluster topology, defined in config or in code. */
 export interface Topology extends Place {
   readonly name: string;
-  /** Full module name, where it is a literal. */
+  /** The strategy's full module name, if it is a literal. */
   readonly strategy?: string;
   readonly environment?: Environment;
 }
@@ -145,12 +150,12 @@ export function isBefore(project: Pick<ProjectFacts, 'dependencies'> | undefined
   return known === undefined ? undefined : compareVersions(known, version) < 0;
 }
 
-/** Whether a dependency is taken from a place that no version describes, so that it may have what no release has. */
+/** Whether a dependency comes from Git or a local path without a version, and so may have unreleased features. */
 export function isUnreleased(project: ProjectFacts | undefined, name: string): boolean {
   return project?.dependencies.get(name)?.unreleased === true;
 }
 
-/** Whether Mix fetches the package. A lock keeps the entries of packages that nothing requires any more. */
+/** Whether the package is a direct or transitive dependency. Being in `mix.lock` is not enough, since it keeps unused entries. */
 export function isRequired({ dependencies, deploymentFiles }: ProjectFacts, name: string): boolean {
   const declared = [...dependencies.values()].flatMap((each) => (each.place ? each.name : []));
   if (declared.length === 0 || declared.includes(name)) return dependencies.has(name);

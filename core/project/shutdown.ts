@@ -1,4 +1,4 @@
-/** Containers whose first process is a shell that waits for the BEAM: a shell passes no signal on. */
+/** Finds containers whose first process is a shell that runs the BEAM as a child, and so does not forward SIGTERM to it. */
 import type { Place } from '../text/positions';
 import type { Launch } from './formation/launch';
 import { isOneOff } from './formation/problem';
@@ -10,10 +10,10 @@ import { literalOf } from './platforms/values';
 import { environmentIn } from './platforms/workload';
 import type { TextFile } from './text-files';
 
-/** The command after which SIGTERM ends at a shell, and the line of the script that starts the BEAM. */
+/** A start command whose SIGTERM reaches only a shell. `script` locates the script line that lacks `exec`. */
 export interface LostSignal extends Place {
   readonly script?: Place;
-  /** The programs that need an `exec` before them; undefined for one that a template puts together, or that `exec` does not help. */
+  /** The programs to prefix with `exec`. An entry is undefined if a template generates the command, or if `exec` would not help. */
   readonly programs: readonly (Place | undefined)[];
 }
 
@@ -33,7 +33,7 @@ export function isProductionNode(container: OwnContainer): boolean {
   );
 }
 
-/** Judges what each container runs, and the command of an image unless every deployment replaces it. */
+/** Checks each container's command, and each image's default command unless every deployment overrides it. */
 export function lostSignals(files: readonly TextFile[], launches: readonly Launch[] = []): readonly LostSignal[] {
   const runs = launches.flatMap(({ container, image }) =>
     (container ? overridesOf(container, files) : []).map((override) => {
@@ -73,7 +73,9 @@ function commandsOf(image: TextFile | undefined, override?: Override): readonly 
   return [entrypoint, args].flatMap((each) => each ?? []);
 }
 
-/** `starts`: the commands are seen to start a release. */
+/**
+ * Follows the commands through shells and scripts. `starts` is whether they start a release, and `lost` is set if a shell swallows SIGTERM.
+ */
 function outcomeOf(
   files: readonly TextFile[],
   image: TextFile | undefined,
@@ -105,7 +107,7 @@ function outcomeOf(
       return { starts, lost: { ...place, ...waiting, ...((shellWaits || end) && place), programs } };
     }
     before.push(...below);
-    // Neither a command line nor a script that starts the release runs its arguments.
+    // Stop here: neither `sh -c` nor a script that starts the release executes the remaining arguments.
     if (starts || line !== undefined) return { starts };
   }
   return { starts: isStart(commands.flatMap(({ words }) => words).join(' ')) };
@@ -147,7 +149,10 @@ function shellLineOf([shell = '', ...rest]: readonly string[]): string | undefin
   return /^(?:ba|da|a)?sh$/.test(nameOf(shell)) && flag >= 0 ? rest[flag + 1] : undefined;
 }
 
-/** Bash and Alpine's `sh` replace themselves with the last command of a line. Debian's and Ubuntu's `sh` does not, even for a single one. */
+/**
+ * Whether the shell remains the parent of its last command. Bash and Alpine's `sh` exec that command implicitly. Debian's and Ubuntu's `sh`
+ * does not, even if it is the only one.
+ */
 function staysParent(image: TextFile | undefined, [shell = '']: readonly string[], isList: boolean): boolean {
   const base = image?.facts.base ?? '';
   if (!image || !/^(?:da)?sh$/.test(nameOf(shell)) || /alpine|busybox/i.test(base)) return false;
@@ -155,7 +160,7 @@ function staysParent(image: TextFile | undefined, [shell = '']: readonly string[
   return isDebian || (isList && !/\balpine\b/i.test(image.text));
 }
 
-/** An image of a service beside the Elixir application. */
+/** Whether the Dockerfile builds a non-Elixir service, such as a Node.js frontend. */
 const isOfAnotherLanguage = (text: string): boolean =>
   /^[ \t]*FROM\s.*\b(?:node|golang|rust|ruby|python)\b/im.test(text) && !/elixir|erlang|\bmix\b|_build/i.test(text);
 
@@ -171,7 +176,7 @@ function isStart(command: string): boolean {
   return command.length < 2000 && start.test(withoutVariables(command));
 }
 
-/** Where the program of the last command of a place is written. */
+/** Locates the program name of `command`, by its last occurrence in the given source range. */
 function programIn(files: readonly TextFile[], { path, range }: Place, command: string): Place | undefined {
   const [program = '', argument = ''] = withoutVariables(command).trim().split(/\s+/);
   const written = files.find((file) => file.path === path)?.text.slice(range.start, range.end) ?? '';
@@ -188,7 +193,7 @@ function lastLineOf({ path, text }: TextFile): LastLine | undefined {
   for (const match of text.matchAll(/^[ \t]*([^\s#](?:[^\r\n]*\\\r?\n){0,50}[^\r\n]*)/gm)) {
     const [whole, written = ''] = match;
     const start = match.index + whole.length - written.length;
-    // What a script does itself about signals is not known.
+    // A script with a `trap` may forward signals itself, so do not judge it.
     if (/^trap\b/.test(written)) return undefined;
     last = { path, line: written.replace(/\\\r?\n/g, ''), range: { start, end: start + written.trimEnd().length } };
   }

@@ -5,7 +5,7 @@ import type { Place } from '../text/positions';
 import { contains } from '../text/positions';
 import type { ProjectFacts } from './project';
 
-/** Whether the child stands in a supervisor that runs it on one node. */
+/** Whether the child spec is nested in a singleton wrapper, such as `{Highlander, child}`. */
 export function isOnOneNode(project: ProjectFacts, { path, range }: Place): boolean {
   const around = onOneNode.flatMap((name) => project.children.get(name) ?? []);
   return around.some((outer) => outer.path === path && contains(outer.range, range));

@@ -1,4 +1,4 @@
-/** Places where code starts or uses a module, with what they give it. */
+/** Finds the places where code starts or uses a module, with the arguments and options passed. */
 
 import { visibleNodesBehind } from '../analysis/nodes/visible-nodes';
 import { type Derive, sourceOf } from '../analysis/sources/project-sources';
@@ -13,16 +13,19 @@ import { code } from '../text/markdown';
 import { contains, type Place, type Range } from '../text/positions';
 import type { ProjectFacts } from './project';
 
-/** `{Module, options}`, `{Module, :start_link, [options]}`, or a call of `start_link`, `child_spec` or `init`. */
+/**
+ * An expression that starts a process: `{Module, options}`, `{Module, :start_link, [options]}`, or a call to `start_link`, `child_spec` or
+ * `init`.
+ */
 export interface Start {
   readonly module: string;
-  /** The tuple or the call, and where it names the module. */
+  /** `whole` is the entire tuple or call. `at` is the range of its module name or callee. */
   readonly whole: Expr;
   readonly at: Range;
   readonly args: readonly Expr[];
   /** The second argument, or the only one. */
   readonly options: Expr;
-  /** The callback module that it may be for. Then more options are given where that one is started. */
+  /** The project's callback module that this start may belong to. That module's own start can add more options. */
   readonly callback: string | undefined;
 }
 
@@ -48,11 +51,13 @@ export const startsIn = onceFor((file: FileFacts): readonly Start[] =>
 
 /** An argument or option, as plain data. The place of an option includes its key. */
 export interface Given extends Place {
-  /** As a name, with code between back ticks: short, and the same only where it means the same. */
+  /**
+   * A short display form, with code in backticks. Context-dependent expressions, such as variables, include their module to stay distinct.
+   */
   readonly shown: string;
   /** See `constantsOf`. */
   readonly constants: readonly string[];
-  /** Where the visible nodes are read, if it is made of them. */
+  /** The range of the `Node.list()` or similar call that the value derives from, if any. */
   readonly visibleNodes: Range | undefined;
 }
 
@@ -60,11 +65,11 @@ export interface Given extends Place {
 export interface Site extends Place {
   /** The module that is started or used, or the function that is called. */
   readonly what: string;
-  /** The module in which it stands. */
+  /** The enclosing module, or the file path if there is none. */
   readonly within: string;
   /** Arguments by their index, options by their key. */
   readonly given: Readonly<Record<string, Given>>;
-  /** The options that it runs with are all in `given`: those of the start, or of `init` in a callback module. */
+  /** Whether `given` has every option that the process runs with, from its start or from `init` in its callback module. */
   readonly hasAllOptions?: boolean;
 }
 
@@ -89,7 +94,7 @@ export function siteOf(file: FileFacts, what: string, range: Range, args: readon
   return { what, path, range, within, given: Object.fromEntries(given) };
 }
 
-/** The keys that some branch gives, such as `adapter:`, where options are chosen by a condition. */
+/** For options chosen by a condition, returns the keys found in any branch, in the form `adapter:`. */
 function optionalKeysOf(file: FileFacts, e: Expr): readonly string[] {
   const ends = [definitionOf(file, e), ...definitionsOf(file, definitionOf(file, e))].flatMap((each) => branchEndsOf(each) ?? []);
   return ends.length < 2 ? [] : ends.flatMap(pairsOf).flatMap(({ key }) => (key.kind === 'atom' ? `${key.value}:` : []));
@@ -103,7 +108,10 @@ function shown(file: FileFacts, e: Expr, within: string): string {
   return /@|__MODULE__|^[a-z_]\w*[?!]?$/.test(text) ? `${short} in ${code(within)}` : short;
 }
 
-/** An atom, an integer, a module or a captured function as Elixir writes it; the module of a struct, the first item of a tuple, each item of a list. */
+/**
+ * Returns an expression's constants in Elixir syntax: an atom, integer, module or function capture. Uses the module of a struct, the first
+ * item of a tuple, and every item of a list.
+ */
 export function constantsOf(e: Expr | undefined): readonly string[] {
   if (e?.kind === 'atom') return [/^(?:true|false|nil)$/.test(e.value) ? e.value : `:${e.value}`];
   if (e?.kind === 'alias') return [e.name];
@@ -116,7 +124,7 @@ export function constantsOf(e: Expr | undefined): readonly string[] {
   return e?.kind === 'list' ? e.items.flatMap(constantsOf) : [];
 }
 
-/** Whether nodes are meant to be more than one: a list of several, the visible nodes, configured members. */
+/** Whether the expression suggests more than one node: a list of several, the visible nodes, or a value from config. */
 export function areSeveralNodes(file: FileFacts, nodes: Expr): boolean {
   const value = definitionOf(file, nodes);
   if (value.kind === 'list' && !value.tail) return value.items.length > 1;
@@ -125,12 +133,12 @@ export function areSeveralNodes(file: FileFacts, nodes: Expr): boolean {
 
 export interface StartSite extends Site {
   readonly callback: string | undefined;
-  /** It has no options but those in `given`. */
+  /** Whether the options are a literal keyword list, so that `given` has all of them. */
   readonly isComplete: boolean;
-  /** `{Module, :atom}` and `{Module, variable}` are a start only among children. */
+  /** Set for `{Module, :atom}` and `{Module, variable}`, which count as a start only inside a child list. */
   readonly mayBeData?: boolean;
   readonly isInit?: boolean;
-  /** Its options are a literal list, or the unchanged argument of `init/1`. */
+  /** Where the options come from: a `literal` list, or the unchanged `argument` of `init/1`. */
   readonly source?: 'literal' | 'argument' | undefined;
 }
 
@@ -166,11 +174,14 @@ const useSitesIn = (file: FileFacts): readonly Site[] =>
     ),
   );
 
-/** The modules that say `use` of this one, or have its behaviour. */
+/** Returns the modules that name this module in `use` or `@behaviour`. */
 export const usesOf = (module: string, around: Around): readonly Site[] =>
   gatherAround(around, partsOf(module), useSitesIn).filter(({ what }) => what === module);
 
-/** The processes of a module that are started. A callback module is one, with its own options and those that it is started with, which win. */
+/**
+ * Returns the places that start the module. Each callback module that uses it counts once, with its own options overridden by those passed
+ * when it is started.
+ */
 export function startsOf(module: string, around: Around): readonly StartSite[] {
   const written = (of: string) => gatherAround(around, partsOf(of), startSitesIn).filter(({ what }) => what === of);
   const [starts, users] = [written(module), usesOf(module, around)];
@@ -187,17 +198,17 @@ export function startsOf(module: string, around: Around): readonly StartSite[] {
   return [...starts.filter(({ callback }) => !users.some(({ within }) => within === callback)), ...merged];
 }
 
-/** Where to look: in a project, in the file that is being looked at, or in both. */
+/** The scope of a search: a project, the current file, or both. */
 export interface Around {
   readonly project: ProjectFacts | undefined;
   readonly file?: FileFacts;
 }
 
-/** `code.gather`, with the file as it is now in place of what the project has of it. */
+/** Like `code.gather`, but uses the current `file` instead of the project's possibly stale copy. */
 export function gatherAround<Item extends Place>({ project, file }: Around, words: Words, find: Find<Item>): readonly Item[] {
   const others = project?.code.gather(words, find).filter(({ path }) => path !== file?.path) ?? [];
   if (!file) return others;
-  // A copy with the operations behind wrappers has more to find than the written file.
+  // Bypass the source's cache if `file` is a copy with wrapper calls expanded, which can have more matches.
   const derive: Derive<readonly Item[]> = find;
   return [...(sourceOf(file).facts() === file ? sourceOf(file).derived(derive) : derive(file)), ...others];
 }

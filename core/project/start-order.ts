@@ -11,15 +11,15 @@ import { splitName } from '../libraries/functions';
 import { supervising } from './children';
 import { bitOf, environmentsAt } from './environment';
 
-/** Each specification, with those that may be started after it. Branches that exclude each other do not meet. */
+/** Maps each child spec to those that may start after it. Specs in mutually exclusive branches are not ordered. */
 export interface Order {
   readonly later: ReadonlyMap<Expr, ReadonlySet<Expr>>;
-  /** Those that only some branch has. */
+  /** The specs that only some branches include. */
   readonly optional: ReadonlySet<Expr>;
 }
 
 export interface ChildList extends Order {
-  /** What the supervisor is given. */
+  /** The child list expression passed to the supervisor. */
   readonly root: Expr;
 }
 
@@ -27,7 +27,7 @@ export const childListsIn = onceFor((file: FileFacts): readonly ChildList[] =>
   collect(supervising, (name) => file.calls.get(name) ?? []).flatMap(({ args: [root] }) => (root ? { root, ...orderOf(file, root) } : [])),
 );
 
-/** A call of a helper, whose parameters are its arguments. */
+/** A stack frame for evaluating a helper call, used to resolve its parameters to the call's arguments. */
 interface Frame {
   readonly call?: Call;
   readonly outer?: Frame;
@@ -37,7 +37,7 @@ interface Frame {
 
 const empty: Order = { later: new Map(), optional: new Set() };
 
-/** Of production. */
+/** Returns the start order of a child list expression in production. */
 export function orderOf(file: FileFacts, e: Expr, frame: Frame = { depth: 0, known: new Map() }): Order {
   const known = frame.known.get(e);
   if (known) return known;
@@ -112,11 +112,11 @@ const oneOf = (orders: readonly Order[]): Order => (orders.length === 1 ? (order
 export interface Spec {
   /** The module that is started, or `Module.function` of another file that returns children. */
   readonly module: string;
-  /** The name that it is given, as `Term.constant` has it. */
+  /** The child's registered name, in the format of `Term.constant`. */
   readonly name: string | undefined;
-  /** Its option `plug:`. */
+  /** The module in the `plug:` option. */
   readonly plug: string | undefined;
-  /** The modules that it names, and the functions that it calls. */
+  /** The modules and functions that the spec refers to. */
   readonly mentions: readonly string[];
 }
 
@@ -145,7 +145,7 @@ function partsOf(file: FileFacts, e: Expr): readonly [module: string, argument?:
   return [constantOf(file, module) ?? '', rest.at(-1)];
 }
 
-/** The child, and all that is started below it by supervisors of the project. */
+/** Returns the spec and those of its descendants in the project's supervision tree, up to `depth` levels. */
 export function withDescendants(code: Code, spec: Spec, depth = 3): readonly Spec[] {
   const isFunction = /\.[a-z]/.test(spec.module);
   const below =

@@ -20,7 +20,7 @@ export interface TextFacts extends ImageFacts, Pick<FlyFacts, 'strings'> {
   readonly workloads: readonly Workload[];
 }
 
-/** Undefined for Elixir, and for files that say nothing about the project. */
+/** Returns a lazily parsed file, or undefined for Elixir and unrecognised files. */
 export function textFileOf(path: string, written: string, recorder?: Recorder): TextFile | undefined {
   const kind = kindOf(path);
   // A lone CR ends a line in editors, but not in every parser. Offsets stay the same.
@@ -47,7 +47,7 @@ const readers: Readonly<Partial<Record<ManifestKind, (text: string, path: string
   },
 };
 
-/** By text. The project is rebuilt after every edit, and parsing these files again would take most of that time. */
+/** Parsed facts, keyed by file content. The project is rebuilt after every edit, and reparsing would dominate that time. */
 const cache = new Map<string, { readonly kind: ManifestKind; readonly facts: TextFacts }>();
 const cacheLimit = 1000;
 

@@ -1,4 +1,4 @@
-/** libcluster's topologies in one file, wherever they stand: configuration, a variable, an attribute, a child of a supervisor. */
+/** Finds a file's libcluster topologies: in config, variables, module attributes and child specs. */
 
 import { roleOf } from '../analysis/sources/file-role';
 import { clausesOf } from '../analysis/values/data-flow';
@@ -16,14 +16,14 @@ import { type Environment, isBefore, type ProjectFacts } from './project';
 
 /** A topology as it is written: `name: [strategy: Module, config: [...]]`. */
 export interface TopologyExpr {
-  /** Empty where the options stand without one. */
+  /** Empty if the option list has no name. */
   readonly name: string;
-  /** The name with its options, or the options alone. */
+  /** The range of the name and its options, or of the options alone. */
   readonly range: Range;
   readonly nameRange?: Range;
-  /** What the options are made by: mostly the keyword list. */
+  /** The expression that produces the options, usually a keyword list. */
   readonly options: Expr;
-  /** All options that are written as pairs, known ones and others. */
+  /** All options written as `key: value`, including unrecognised ones. */
   readonly pairs: readonly Pair[];
   /** There may be more options than `pairs`. */
   readonly open: boolean;
@@ -37,7 +37,7 @@ export interface TopologyExpr {
   readonly environment?: Environment;
 }
 
-/** Every libcluster topology of the file, in the order of the text. */
+/** Returns the file's libcluster topologies in source order. */
 export const topologiesIn = onceFor((file: FileFacts): readonly TopologyExpr[] => {
   const topologies = new Map<number, TopologyExpr>();
   if (libcluster.topologyWords.test(file.text)) {
@@ -50,30 +50,36 @@ export const topologiesIn = onceFor((file: FileFacts): readonly TopologyExpr[] =
   return [...topologies.values()].sort((a, b) => a.range.start - b.range.start);
 });
 
-/** Configuration may be kept in a module for each environment: `lib/app/config/runtime/dev.ex`. */
+/** Like `environmentsOfPath`, but also recognises per-environment modules such as `lib/app/config/runtime/dev.ex`. */
 function environmentsOfFile(path: string): Environments {
   const named = /\/(?:config|runtime)\/(dev|test)\.ex$/.exec(path)?.[1];
   return named === undefined ? environmentsOfPath(path) : bitOf(named);
 }
 
-/** Files of configuration that Mix and releases read without being told. */
+/** Matches the standard config files, which are assumed to be loaded even if no `import_config` names them. */
 const isReadByItself = /\/?(?:config|runtime|releases|prod|prod\.secret|dev|test)\.exs$/;
 
 /**
- * Whether nothing reads the topology: no configuration imports its file, or it is of the application `:libcluster`, whose environment since version 3 is
- * only read by code that asks for it.
+ * Whether the topology is dead config: nothing imports its file, or it is under `config :libcluster` and no code reads that. Since version
+ * 3, libcluster does not read its own application environment.
  */
 export const isUnread = (file: FileFacts, topology: TopologyExpr, project: ProjectFacts | undefined): boolean =>
   isUnreadAt(file.path, isOfLibcluster(file, topology), project);
 
-/** Whether the project has an application, and no code that names libcluster's supervisor. Before 3.0 libcluster started it itself. */
+/**
+ * Whether the project defines an application but never mentions `Cluster.Supervisor`. False before libcluster 3.0, which started it
+ * automatically.
+ */
 export function startsNoTopology(project: ProjectFacts): boolean {
   if (isBefore(project, libcluster.application, '3') || project.code.names(libcluster.supervisor)) return false;
   const modules = project.code.filesWith([/Application\b(?!\.)/]).flatMap((file) => file.modules);
   return modules.some(({ behaviours }) => behaviours.includes('Application'));
 }
 
-/** Whether an edit of the file's topologies would change nothing. A file that is named after an environment may be imported by that name. */
+/**
+ * Whether the file's topologies are never started, so that editing them has no effect. A file named after an environment is assumed to be
+ * imported.
+ */
 export const isNeverRun = ({ path }: FileFacts, project: ProjectFacts | undefined): boolean =>
   project !== undefined && (startsNoTopology(project) || (environmentIn(path) === undefined && isUnreadAt(path, false, project)));
 
@@ -85,14 +91,14 @@ export function isUnreadAt(file: string, isOfLibcluster: boolean, project: Proje
   const name = file.slice(file.lastIndexOf('/') + 1);
   const isImported = project?.code.filesWith(['import_config', `"${name}"`]).some(({ path }) => roleOf(path) === 'setting');
   const isSetting = /(?:^|\/)config\/|^[^/]*$/.test(file);
-  // Distillery copies such a file into the release, often under another name.
+  // Distillery's `config_providers` load files from `rel/`, often under another name.
   const isProvided = /(?:^|\/)rel\//.test(file) && project?.textOf('rel/config.exs')?.includes('config_providers');
   if (file.endsWith('.exs') && !isProvided && !(isSetting && (!project || isImported || isReadByItself.test(file)))) return true;
   if (!project || !isOfLibcluster || isBefore(project, libcluster.application, '3')) return false;
   return !project.code.filesWith([`:${libcluster.application}`]).some(({ path }) => roleOf(path) === 'production');
 }
 
-/** Whether production's configuration later gives another strategy to the topology at a place. */
+/** Whether a later production config file overrides the strategy of the topology at this location. */
 export function isStrategyReplaced(config: ProjectFacts['config'], { path, range }: Place): boolean {
   const strategies = config.filter((entry) => entry.keys.at(-1) === 'strategy' && (entry.environment ?? 'prod') === 'prod');
   const own = strategies.find((entry) => entry.path === path && contains(range, entry.value.range));
@@ -103,7 +109,7 @@ export function isStrategyReplaced(config: ProjectFacts['config'], { path, range
   return later.some((entry) => entry.app === own.app && entry.keys.join() === own.keys.join() && isUnconditional(entry));
 }
 
-/** Whether a variable of the environment decides about the topology: whoever sets that one sets the names as well. */
+/** Whether an enclosing condition reads an environment variable. Whoever sets that variable presumably sets the node names too. */
 export function isSwitchedOn(file: FileFacts, { options }: Pick<TopologyExpr, 'options'>): boolean {
   const parts = [...ancestorsOf(file, options)].flatMap((e) => conditionOf(e) ?? []).flatMap((condition) => [...descendants(condition)]);
   return parts.some((e) => (e.kind === 'variable' || e.kind === 'call') && variableReadBy(evaluate(file, e)) !== undefined);
@@ -111,12 +117,12 @@ export function isSwitchedOn(file: FileFacts, { options }: Pick<TopologyExpr, 'o
 
 interface Collector {
   readonly file: FileFacts;
-  /** By the id of the expression of their options. */
+  /** Keyed by the id of each topology's options expression. */
   readonly topologies: Map<number, TopologyExpr>;
   readonly named: Environments;
 }
 
-/** `config :libcluster, topologies: …` */
+/** Collects the topologies in `config :libcluster, topologies: …`. */
 function configured(to: Collector): void {
   for (const entry of configIn(to.file)) {
     if (entry.app === libcluster.application && entry.keys.length === 1 && entry.keys[0] === 'topologies') {
@@ -125,7 +131,7 @@ function configured(to: Collector): void {
   }
 }
 
-/** `{Cluster.Supervisor, [topologies, options]}`, `Cluster.Supervisor.start_link([topologies])`. */
+/** Collects the topologies in `{Cluster.Supervisor, [topologies, options]}` and `Cluster.Supervisor.start_link([topologies])`. */
 function supervised(to: Collector): void {
   const add = (argument: Expr | undefined): void => {
     if (!argument) return;
@@ -140,7 +146,7 @@ function supervised(to: Collector): void {
   for (const [module, argument] of to.file.exprs.map((e) => tupleItems(e, 2))) if (isAlias(module, libcluster.supervisor)) add(argument);
 }
 
-/** A variable, attribute or function that is called topologies. */
+/** Collects the values of variables, attributes and functions whose name contains `topology` or `topologies`. */
 function named(to: Collector): void {
   if (!to.file.text.includes('topolog')) return;
   const isName = (name: string): boolean => /topolog(?:y|ies)/.test(name);
@@ -155,7 +161,7 @@ function named(to: Collector): void {
   }
 }
 
-/** Options with a strategy of libcluster, or of a package for it. */
+/** Collects any remaining keyword list whose `strategy:` is from libcluster or one of its add-on packages. */
 function strategies(to: Collector): void {
   const known = new Set([...to.topologies.values()].map(({ strategy }) => strategy));
   for (const e of to.file.exprs) {
@@ -172,7 +178,10 @@ function strategies(to: Collector): void {
 
 const configKeys = new Set([...libcluster.strategies.values()].flatMap((s) => [...s.required, ...s.optional, ...Object.keys(s.renamed)]));
 
-/** Whether libcluster may be what the pair is for, misplaced or misspelled as it may be: others keep a strategy beside settings of their own. */
+/**
+ * Whether the item could be a libcluster option, even a misplaced or misspelt one. Rules out other libraries' settings that also contain a
+ * strategy.
+ */
 function isOption(item: Expr): boolean {
   if (item.kind !== 'pair' || item.key.kind !== 'atom') return true;
   const { value: key } = item.key;
@@ -185,7 +194,7 @@ interface Name {
   readonly range: Range;
 }
 
-/** The name beside the options: `name: [...]`, `{:name, [...]}`, or the variable that holds them. */
+/** Returns the name of a topology's option list: from `name: [...]`, `{:name, [...]}`, a `put` call, or the variable that holds it. */
 function nameFor(file: FileFacts, options: Expr): Name {
   const parent = parentOf(file, options);
   if (parent?.kind === 'pair' && parent.value === options) return namedBy(parent.key, parent.range, options);
@@ -202,7 +211,7 @@ function namedBy(key: Expr, range: Range, options: Expr): Name {
   return { name: '', range: options.range };
 }
 
-/** `reached`: where the topologies are used. `unsure`: only what has a strategy is a topology. */
+/** Adds each entry of a topology list. `reached` is the environments that use the list. With `unsure`, skips entries without a strategy. */
 function addAll(to: Collector, topologies: Value, reached: Environments, unsure: boolean): void {
   for (const option of optionsOf(topologies)) {
     for (const entry of entriesOf(option) ?? []) {
@@ -219,7 +228,7 @@ function addAll(to: Collector, topologies: Value, reached: Environments, unsure:
   }
 }
 
-/** The lists that branches choose among, which evaluation merges into one. Each is a topology; their union is none. */
+/** Splits options chosen by a conditional into one list per branch. Evaluation merges them, but each is a separate topology. */
 function branchesOf(file: FileFacts, options: ListValue): readonly ListValue[] {
   const strategies = options.items.filter(isStrategyEntry);
   const isChosen = strategies.length > 1 || /^(?:if|case|cond|with|try)$/.test(options.expr.kind);
@@ -233,7 +242,7 @@ function branchesOf(file: FileFacts, options: ListValue): readonly ListValue[] {
   });
 }
 
-/** `strategy: Module`: the strategy of a supervisor, `strategy: :one_for_one`, is none of a topology. */
+/** Whether the item is `strategy: Module`, as opposed to a supervisor's `strategy: :one_for_one`. */
 function isStrategyEntry(item: Value): boolean {
   const [key, value] = item.kind === 'tuple' ? item.items : [];
   return key?.kind === 'atom' && key.value === 'strategy' && value?.kind === 'module';
@@ -264,7 +273,7 @@ function add(to: Collector, name: Name, options: ListValue, reached: Environment
   });
 }
 
-/** The number of nodes that literal configuration names: the hosts of `Cluster.Strategy.Epmd`; undefined where they are not all known. */
+/** Returns the `hosts` of a `Cluster.Strategy.Epmd` topology, or undefined unless all of them are known. */
 export function hostsOf(file: FileFacts, topology: TopologyExpr): { readonly nodes: readonly string[]; readonly range: Range } | undefined {
   if (!libcluster.byHosts.test(topology.strategyName ?? '') || !topology.config) return undefined;
   const hosts = entriesOf(evaluate(file, topology.config.value))?.find(({ name }) => name === 'hosts')?.value;
@@ -285,7 +294,7 @@ export function membersOf(file: FileFacts, call: Call): { readonly nodes: readon
   return undefined;
 }
 
-/** The name of a node; of `:"app@10.0.0.#{i}"`, which is only known when it runs but is one node, as written. */
+/** Returns a node name. For an interpolated atom such as `:"app@10.0.0.#{i}"`, which still denotes one node, returns its source text. */
 function nodeOf(file: FileFacts, value: Value): string | undefined {
   const written = value.kind === 'unknown' && value.expr.kind === 'unknown' ? textAt(file, value.expr.range) : '';
   const name = textOf(value) ?? (/^:["']/.test(written) ? written.slice(2, -1) : '');

@@ -1,4 +1,4 @@
-/** The three things to do first. There are fewer where the project gives no reason for more. */
+/** Picks up to three top-priority actions for the review. */
 
 import { fullMeshLimit } from '../libraries/erlang';
 import type { Severity } from '../lint/rule';
@@ -19,18 +19,18 @@ export interface Action {
   readonly title: string;
   readonly why?: string;
   readonly fix: string;
-  /** A drill, or a shell command that settles it. */
+  /** A drill or shell command that verifies the issue. */
   readonly command?: string;
   readonly at: Spot;
-  /** Where a rule reports it. */
+  /** The rule id, if the action comes from a finding. */
   readonly rule?: string;
   readonly severity?: Severity;
 }
 
-/** An action, and the verdict that it explains if it comes first. Something that is only to be confirmed has none. */
+/** An action, with the verdict to show if it ranks first. Actions that only ask for a confirmation have no verdict. */
 export interface Priority {
   readonly action: Action;
-  /** `isAside`: it says nothing about the cluster. */
+  /** `isAside` marks a verdict about a single finding rather than about the cluster. */
   readonly verdict?: { readonly tone: Tone; readonly text: string; readonly isAside?: true };
 }
 
@@ -41,10 +41,10 @@ const keepsNodesApart = ({ rule }: ReviewFinding): boolean =>
     rule,
   );
 
-/** These say nothing of whether anything leads or owns. */
+/** Whether the finding is about nodes disagreeing on membership, which does not imply two leaders or owners. */
 const isAboutViews = ({ rule }: ReviewFinding): boolean => /^(?:libcluster|horde-members)-/.test(rule);
 
-/** Their harm ends with a request or a cache entry. */
+/** Whether the finding's damage is limited to one request or cache entry. */
 const isAboutOneCall = ({ rule }: ReviewFinding): boolean => /^(?:rpc|remote|rescue|clock|kv|ets|endpoint)-/.test(rule);
 
 const under = (tone: Tone, text: string, actions: readonly Action[]): readonly Priority[] =>
@@ -55,7 +55,7 @@ const toFix = (findings: readonly ReviewFinding[]): readonly Priority[] =>
     .flatMap(ofFinding)
     .map((action) => ({ action, verdict: { tone: 'caution', text: `Fix first: ${action.title}.`, isAside: true } }));
 
-/** The gravest first. The verdict comes from this order too, so the first action explains it. */
+/** Returns the top actions, most severe first. The first one also determines the verdict, so that the two agree. */
 export function prioritiesOf(facts: ReviewFacts, { causes, others }: SortedFindings): readonly Priority[] {
   const { cluster, checks, clusterFindings } = facts;
   const parts = cluster.evidence === 'signs' ? facts.parts : facts.parts.filter(({ consistency }) => consistency === 'lease');
@@ -72,7 +72,7 @@ export function prioritiesOf(facts: ReviewFacts, { causes, others }: SortedFindi
   ];
   const splitBrain = `Split brain: ${mayRunAlone(cluster) ? 'in a cluster, ' : ''}two nodes can lead, own or write at once.`;
   const splits = under('bad', splitBrain, causes.filter((cause) => !isAboutViews(cause)).flatMap(ofFinding));
-  // Where the manifests are kept elsewhere, a role that is not in the files says nothing.
+  // A missing RBAC role means nothing if the Kubernetes manifests are not in the repository.
   const hasManifests = facts.deployments.some(({ rows }) =>
     rows.some(({ label, value }) => label === 'Platform' && /kubernetes/i.test(value)),
   );
@@ -107,13 +107,15 @@ export function prioritiesOf(facts: ReviewFacts, { causes, others }: SortedFindi
   return ranked.filter(({ action }, index) => keys.indexOf(action.rule ?? action.title) === index).slice(0, most);
 }
 
-/** An effect as a sentence. Without a cluster, only the way to an outside service can be cut. */
+/**
+ * Turns an effect into a sentence. Omits "In a partition" for an unclustered project, which can only lose its link to an external service.
+ */
 export const inPartition = (cluster: ReviewedCluster, effect: string): string =>
   cluster.evidence !== 'signs'
     ? `${capital(effect)}.`
     : `${mayRunAlone(cluster) ? 'If clustered and cut in two' : 'In a partition'}, ${effect}.`;
 
-/** A message reads "Defect: consequence. Remedy." */
+/** Splits a finding's message, of the form "Defect: consequence. Advice.", into an action's `title`, `why` and `fix`. */
 function ofFinding({ message, rule, severity, inCluster, unused, ...at }: ReviewFinding): readonly Action[] {
   if (unused) return [];
   const [problem, fix = `See \`netsplit explain ${rule}\`.`] = splitProse(message, '. ');
@@ -128,7 +130,7 @@ function ofPart(part: ReviewedPart): readonly Action[] {
   return [{ ...task, why: `${componentAt(part, at)}: ${effect}.`, at }];
 }
 
-/** The kind of a part, with the name of the process, table or module at one of its places. */
+/** Returns the part's label, followed by the name of the process, table or module at the given location. */
 function componentAt(part: ReviewedPart, at: Spot): string {
   const item = part.items.find(({ places }) => places.some(({ path, line }) => path === at.path && line === at.line));
   return item ? `${labelOf(part)} (${item.name})` : labelOf(part);
@@ -156,7 +158,7 @@ function ofDiscovery({ cluster: { evidence, package: itself, topologies, discove
   return [{ title: 'Confirm that the nodes connect in production', why: 'This topology does not apply there.', fix, at: placeOf(first) }];
 }
 
-/** The other checks say only that a value was not worked out, which is no reason to act. */
+/** Titles of the checks that become actions. The other checks only report an undetermined value. */
 const checkTitles: Readonly<Partial<Record<CheckId, string>>> = {
   'not-distributed': 'Confirm that distribution is on in production',
   'raft-members-not-discovered': 'Make the Raft members match the node names',

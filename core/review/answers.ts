@@ -1,4 +1,4 @@
-/** The verdict, the things to do and the five answers. Each states only what the facts show. */
+/** Derives the review's verdict, top actions and five answers from its facts. */
 
 import { type Action, prioritiesOf } from './actions';
 import { clustering } from './answers/clustering';
@@ -17,7 +17,7 @@ export interface Conclusions {
   readonly answers: readonly Answer[];
 }
 
-/** Without a sign of a cluster, only what is there and what to do. */
+/** A project with no sign of a cluster gets only the clustering and recommendations answers. */
 export function conclusionsOf(all: ReviewFacts): Conclusions {
   const facts = { ...all, parts: all.parts.flatMap(inUse) };
   const findings = bySeverity([...all.clusterFindings, ...all.parts.flatMap((part) => part.findings), ...all.otherFindings]);

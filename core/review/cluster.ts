@@ -1,4 +1,4 @@
-/** What the files of a project and of its path dependencies say about its cluster. */
+/** Summarises the cluster setup of a project and its path dependencies. */
 
 import { roleOf } from '../analysis/sources/file-role';
 import type { FileFacts } from '../elixir/facts';
@@ -16,7 +16,7 @@ import { replicasOf, topologiesOf } from './formation';
 import { type Reading, runningDependencies, type Spot } from './reading';
 import { isModelled } from './scope';
 
-/** `inferred` are the signs that the components give. They are listed where no call or dependency shows the cluster. */
+/** `inferred` holds the signs of a cluster derived from components. They are used only if no call or dependency is a sign. */
 export function clusterOf(
   own: Reading,
   readings: readonly Reading[],
@@ -77,7 +77,7 @@ const regionsIn = (file: FileFacts) =>
     ? []
     : file.exprs.flatMap((e) => (regionVariable.test(stringValue(e) ?? '') ? { path: file.path, range: e.range } : []));
 
-/** Members that the code lists are the voters; the manifests may run more nodes than these. */
+/** A member list in the code determines the quorum `size`. The `scale` may be larger if the manifests run more nodes. */
 function sizesOf({ project, spotOf }: Reading, isDeclared: boolean): Pick<ReviewedCluster, 'size' | 'scale'> {
   const listed = isDeclared && project.clusterSize?.size === 1 ? undefined : project.clusterSize;
   const fixed = listed && { ...spotOf(listed), least: listed.size, most: listed.size, isOpen: false };
@@ -111,7 +111,7 @@ function tickOf({ project, spotOf }: Reading): Pick<ReviewedCluster, 'tickSecond
 
 const connecting = /^(?:Node\.(?:connect|ping)|:net_kernel\.connect_node|:net_adm\.\w+)$/;
 
-/** Settings that decide how nodes are named, found, trusted and parted. */
+/** Matches the settings that control node naming, connections, cookies and failure detection. */
 const distributionSettings =
   /^(?:-name|-sname|-setcookie|cookie|-proto_dist|-start_epmd|-kernel (?:prevent_overlapping_partitions|net_ticktime|inet_dist_listen_m\w+|dist_auto_connect|connect_all)|RELEASE_(?:DISTRIBUTION|NODE|COOKIE))$/;
 

@@ -1,12 +1,12 @@
-/** What a component lets happen in a partition, and what to do about it where no finding says so. */
+/** The risk that each kind of component has in a partition, with advice for when no finding covers it. */
 
 import { leaderPerSide } from '../libraries/oban';
 import type { ReviewedPart } from './facts';
 
 export interface Concern {
-  /** Continues "In a partition, …". */
+  /** A clause that completes the sentence "In a partition, …". */
   readonly effect: string;
-  /** An instruction, not a claim: the project may have done it in a way that was not recognised. */
+  /** Phrased as an instruction, not as a defect, since the project may handle the risk in a way that the review missed. */
   readonly title: string;
   readonly fix: string;
   readonly command?: string;
@@ -104,7 +104,7 @@ export function concernOf({ kind, consistency, items, isPerNode, findings }: Rev
 
 export const isOwnProtocol = ({ kind }: ReviewedPart): boolean => /^(?:own-consensus|own-election|guarded-election|decision)$/.test(kind);
 
-/** The components whose concern the files show, the gravest first. */
+/** Returns the parts that have a concern, most severe first. */
 export function concerning(parts: readonly ReviewedPart[]): readonly ReviewedPart[] {
   const rank = (part: ReviewedPart): number =>
     isOwnProtocol(part) ? 3 : ['lease', 'unmerged', 'one-per-side'].indexOf(part.consistency ?? '');

@@ -1,4 +1,4 @@
-/** The project's cluster cut in two, with a row for each component. The page draws it, and the terminal prints it. */
+/** Builds the review's partition table: the cluster split in two, with a row per component. */
 
 import type { Consistency } from '../libraries/part';
 import { majority } from '../libraries/quorum';
@@ -13,9 +13,9 @@ import type { Spot } from './reading';
 export interface CutRow {
   readonly label: string;
   readonly at: readonly Spot[];
-  /** Each side, then afterwards. */
+  /** The behaviour on the larger side, on the smaller side, and after the partition heals. */
   readonly cells: readonly { readonly tone: Tone; readonly text: string }[];
-  /** What limits the cells in this project. */
+  /** Project-specific notes that qualify the cells. */
   readonly caveats: readonly string[];
 }
 
@@ -28,7 +28,7 @@ export interface Cut {
   readonly others: readonly Pick<CutRow, 'label' | 'at'>[];
 }
 
-/** Where the files give no number. */
+/** The example cluster size, used if the files specify none. */
 const usualNodes = 3;
 
 const isPassive = ({ kind }: ReviewedPart): boolean => /^(?:ets|local-cache|local-rate-limit|node-events)$/.test(kind);
@@ -41,7 +41,7 @@ export function cutOf({ cluster, parts: all }: ReviewFacts): Cut {
   const isEven = count === 2;
   const premise = mayRunAlone(cluster) ? 'if clustered, ' : '';
   const parts = all.flatMap(inUse);
-  // A tracker replicates through broadcasts, which an adapter may carry around the cut.
+  // Trackers replicate over PubSub, so they behave like its custom adapter, which may bypass the partition.
   const adapter = parts.find(({ kind }) => kind === 'pubsub-adapter');
   return {
     caption: `${premise}${known ? scaleText(known) : `e.g. ${count} nodes`}, cut ${larger} | ${count - larger}`,
@@ -92,9 +92,9 @@ const byKind: Readonly<Record<string, Tones>> = {
 function rowOf(part: ReviewedPart, isEven: boolean): CutRow {
   const { kind, consistency, glance, sides, items } = part;
   const tones = byKind[kind] ?? (consistency ? byConsistency[consistency] : degraded);
-  // Of two nodes, neither is a majority.
+  // With two nodes neither side has a majority, so both behave like the minority.
   const first = isEven && (sides[1] === 'refuses' || kind === 'guarded-election') ? 1 : 0;
-  // The cells describe a component that is used correctly.
+  // The cells assume correct use, so an open finding downgrades `good` to `neutral`.
   const misuse = tones.includes('good') && part.findings.find(({ severity, unused }) => !unused && severity !== 'hint');
   const cell = (index: 0 | 1 | 2) => ({ tone: misuse && tones[index] === 'good' ? 'neutral' : tones[index], text: glance[index] });
   const notes = items.flatMap(({ name, note, isCaveat }) => (isCaveat && note ? caveatOf(name, note) : []));

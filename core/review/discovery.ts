@@ -14,9 +14,9 @@ import { unusedCode, unusedTexts } from './unused';
 
 export interface FoundDiscovery extends Spot {
   readonly library: string;
-  /** `conditional`: a value that no file shows switches it on. */
+  /** `conditional` means that discovery depends on a run-time value that the files do not show. */
   readonly state: 'started' | 'conditional' | 'not started';
-  /** The path dependency that has it. */
+  /** The path dependency that starts the discovery, if the project itself does not. */
   readonly dependency?: string;
   readonly note?: string;
 }
@@ -54,7 +54,7 @@ function libclusterIn(readings: readonly Reading[]): readonly FoundDiscovery[] {
     return [{ ...at, library: application, state, ...(start?.dependency && { dependency: start.dependency }), ...(note && { note }) }];
   };
   if (start?.idle) return found('not started', start.idle);
-  // Before version 3 it starts itself.
+  // Before version 3, libcluster starts its supervisor automatically.
   if (!start && !readings.some(({ project }) => isBefore(project, application, '3')))
     return found('not started', `No code that starts ${code(supervisor)} was found.`);
   const deployed = topologies.filter(isInProduction);

@@ -1,4 +1,6 @@
-/** A review as a document: the verdict, what to do, the cut, the five answers and the evidence. The terminal and the editor show the same. */
+/**
+ * Arranges a review into the document that both the terminal and the editor show: verdict, actions, partition table, answers and evidence.
+ */
 
 import { signsThatCount } from '../project/evidence';
 import { code } from '../text/markdown';
@@ -15,9 +17,9 @@ import { unusedTexts } from './unused';
 export interface ReviewDocument extends Conclusions {
   readonly title: string;
   readonly cut: Cut;
-  /** Every component, also those that `cut` has no row for. */
+  /** The partition behaviour of every component, including those without a row in `cut`. */
   readonly sides: { readonly head: readonly string[]; readonly rows: readonly (readonly string[])[]; readonly note?: string };
-  /** How the nodes meet; none without a cluster. */
+  /** The cluster formation settings of each deployment. Empty if the project is not a cluster. */
   readonly deployments?: readonly ReviewedDeployment[];
   readonly evidence: readonly Section[];
 }
@@ -25,7 +27,7 @@ export interface ReviewDocument extends Conclusions {
 /** Paragraphs and lists under a title. */
 export interface Section {
   readonly title: string;
-  /** How many findings it has, by severity; empty without any. */
+  /** The section's finding counts, such as `2 errors, 1 warning`, or an empty string. */
   readonly findings: string;
   readonly blocks: readonly (string | readonly Point[])[];
 }
@@ -52,7 +54,7 @@ export function documentOf(review: Review): ReviewDocument {
   };
 }
 
-/** What may keep the nodes apart, where the files neither prove it nor rule it out. */
+/** Builds the "Things to check" section: possible obstacles to clustering that the files neither prove nor rule out. */
 function checksAnswer({ checks }: Pick<Review, 'checks'>): ReviewDocument['answers'] {
   if (checks.length === 0) return [];
   const points = checks.map(({ message, confirm, ...at }) => ({
@@ -70,7 +72,7 @@ function checksAnswer({ checks }: Pick<Review, 'checks'>): ReviewDocument['answe
   ];
 }
 
-/** The files that the review could not read in full; nothing where there are none. */
+/** Builds the section on files that were not fully analysed, if there are any. */
 function uncheckedAnswer(files: Review['unchecked']): ReviewDocument['answers'] {
   if (!files) return [];
   const points = files.map(({ cause, ...at }) => ({ text: capital(cause), at: [at] }));
@@ -99,7 +101,7 @@ function section(title: string, blocks: Blocks, findings: readonly ReviewFinding
   };
 }
 
-/** A list under its introduction; nothing where it is empty. */
+/** Returns the introduction followed by the list, or no blocks if the list is empty. */
 function listed(introduction: string, points: readonly (Point | string)[]): Blocks {
   return points.length === 0 ? [] : [introduction, points.map((point) => (typeof point === 'string' ? { text: point } : point))];
 }

@@ -1,4 +1,4 @@
-/** What a review has found, from which its answers are drawn. Types only. */
+/** The types of the facts from which a review's answers are derived. */
 import type { AtAGlance, Consistency, PartKind } from '../libraries/part';
 import type { Severity } from '../lint/rule';
 import type { Evidence } from '../project/evidence';
@@ -11,7 +11,7 @@ import type { Sides } from './sides';
 import type { Unused } from './unused';
 import type { Wrapper } from './wrapped';
 
-/** A file that was not understood in full, so that the review may lack what it says. */
+/** A file that was not fully analysed, so the review may miss some of its content. */
 export interface UncheckedFile extends Spot {
   readonly cause: string;
 }
@@ -20,20 +20,20 @@ export interface ReviewFinding extends Spot {
   readonly rule: string;
   readonly severity: Severity;
   readonly message: string;
-  /** Its severity in a cluster, where it is lowered because no file proves one. */
+  /** The severity that the finding would have in a cluster. Set if it was lowered because no file proves one. */
   readonly inCluster?: Severity;
-  /** Why its code or component does not count for the risk. */
+  /** The reason why the finding's code counts as unused, which excludes it from the risk rating. */
   readonly unused?: Unused;
-  /** The duration that it is about only goes into logs or metrics. */
+  /** Whether the duration in a clock finding is used only in logs or metrics. */
   readonly isOnlyLogged?: true;
 }
 
 export interface ReviewedPart {
-  /** What was seen, where the files do not prove that the behaviour applies. */
+  /** A statement of the evidence, set if the files do not prove that the kind's behaviour applies. */
   readonly premise?: string;
   readonly kind: string;
   readonly heading: string;
-  /** None where only findings tell of it. */
+  /** The detected instances. Empty if the part is known only from findings. */
   readonly items: readonly {
     readonly name: string;
     readonly places: readonly Spot[];
@@ -43,22 +43,22 @@ export interface ReviewedPart {
   }[];
   /** Set where all items are unused. The part then has no `consistency`. */
   readonly unused?: Unused;
-  /** It is not set up to span the nodes. */
+  /** Whether each node runs an independent instance, such as Horde without `members`. */
   readonly isPerNode?: true;
   readonly partition: PartKind['partition'];
   readonly glance: AtAGlance;
   readonly sides: Sides;
   readonly consistency?: Consistency;
-  /** What it needs to work as described, as sentences. */
+  /** The prerequisites for the described behaviour, as sentences. */
   readonly needs: readonly string[];
-  /** What guarantees more, by name. */
+  /** The names of alternatives with stronger guarantees. */
   readonly alternatives: readonly string[];
   readonly findings: readonly ReviewFinding[];
 }
 
 export interface ReviewedCluster {
   readonly evidence: Evidence;
-  /** `"cluster"` of the configuration. */
+  /** The `"cluster"` setting of `.netsplit.json`. */
   readonly declared?: boolean;
   readonly signs: readonly (Spot & { readonly what: string })[];
   readonly package?: Spot;
@@ -72,14 +72,14 @@ export interface ReviewedCluster {
     readonly strategy?: string;
     readonly environment?: Environment;
   })[];
-  /** Calls by which the code connects nodes itself. */
+  /** The calls with which the project connects nodes itself, such as `Node.connect/1`. */
   readonly connects: readonly Spot[];
-  /** Settings of the VM and the release about distribution; cookies without their value. */
+  /** The VM and release settings that affect distribution. Cookie values are omitted. */
   readonly distribution: readonly (Spot & { readonly name: string; readonly value?: string })[];
-  /** `net_ticktime`, where it is set to one number; seconds. */
+  /** `net_ticktime` in seconds, if it is set to the same number everywhere. */
   readonly tickSeconds?: number;
   readonly setsTick?: Spot;
-  /** The setting that keeps the nodes from connecting to all others. */
+  /** The setting that disables the automatic full mesh, such as `-hidden`. */
   readonly notMeshed?: Spot & { readonly name: string };
   /** Where the code reads the region that it runs in. */
   readonly regions?: Spot;
@@ -95,33 +95,32 @@ export interface ReviewedCluster {
     readonly nodes: number;
     readonly majority: number;
     readonly tolerated: number;
-    /** The nearest to a split in halves: nodes on either side. */
+    /** The number of nodes on each side of the most even split. */
     readonly split: readonly [number, number];
-    /** Whether the larger side of that split has a majority. */
+    /** Whether the larger side of `split` has a majority. */
     readonly decides: boolean;
-    /** Links of a full mesh. */
+    /** The number of connections in a full mesh. */
     readonly connections: number;
-    /** More nodes than a full mesh bears. */
+    /** Whether `nodes` exceeds `fullMeshLimit`. */
     readonly large: boolean;
   };
 }
 
-/** What the answers are drawn from. */
 export interface ReviewFacts {
   readonly cluster: ReviewedCluster;
-  /** How the nodes meet, and what the files leave open about it. Empty without a cluster. */
+  /** The cluster formation settings, and the manual `checks` for them. Both are empty if the project is not a cluster. */
   readonly deployments: readonly ReviewedDeployment[];
   readonly checks: readonly ReviewedCheck[];
-  /** In the order of `reviewKinds`. */
+  /** The distributed components, in the order of `reviewKinds`. */
   readonly parts: readonly ReviewedPart[];
-  /** Checks in the project's own code that may prevent what the parts allow. */
+  /** Quorum and fencing checks in the project's code, which may prevent split brain. */
   readonly guards: readonly (Spot & { readonly kind: GuardKind })[];
-  /** About how the nodes find, reach and trust each other. */
+  /** Findings about node discovery, connections and cookies. */
   readonly clusterFindings: readonly ReviewFinding[];
-  /** All others: clocks, lost updates, whatever no part claims. */
+  /** Findings that belong to neither the cluster nor a part, such as those on clocks and lost updates. */
   readonly otherFindings: readonly ReviewFinding[];
   readonly scope: Scope;
-  /** Absent where every file was understood. */
+  /** The files that were not fully analysed. Absent if there are none. */
   readonly unchecked?: readonly UncheckedFile[];
 }
 
@@ -135,15 +134,15 @@ export type ReviewedCheck = Spot & Pick<Check, 'id' | 'message' | 'confirm'>;
 export type Named = Spot & { readonly name: string };
 
 export interface Scope {
-  /** Dependencies that may coordinate the nodes, and whose behaviour is not described. */
+  /** Dependencies that may coordinate nodes, but that no library file describes. */
   readonly uncovered: readonly Named[];
-  /** Libraries that are described, but whose use the code does not show in a known way. */
+  /** Known cluster libraries that the project depends on, but for which no use was detected. */
   readonly unrecognised: readonly Named[];
   /** Dependencies that bring a distributed library with them. */
   readonly wrappers: readonly Wrapper[];
   /** Clients of services that may hold shared state. */
   readonly services: readonly Named[];
   readonly pathDependencies: readonly (Named & { readonly isRead: boolean })[];
-  /** Searches that ran out of steps. */
+  /** The searches that exceeded their step budget. */
   readonly stopped: readonly string[];
 }

@@ -1,4 +1,4 @@
-/** The model of how the nodes meet, as a review shows it: rows, things to check, and the number of nodes. */
+/** Adapts the cluster formation model for the review: display rows, manual checks and the node count. */
 
 import { formationOf } from '../project/formation/formation';
 import { rowsOf, shownDeployments, titleOf } from '../project/formation/rows';
@@ -11,7 +11,10 @@ import type { ReviewedCheck, ReviewedCluster, ReviewedDeployment } from './facts
 import { placeOf } from './points';
 import type { Reading } from './reading';
 
-/** The model reads one project, so discovery that only the review finds takes the place of an unknown one. */
+/**
+ * Returns the display rows of each deployment. The formation model ignores path dependencies, so if it found no discovery, the review's own
+ * `discovery` is shown.
+ */
 export function deploymentsOf(project: ProjectFacts, discovery: readonly FoundDiscovery[]): readonly ReviewedDeployment[] {
   const found = discovery.flatMap(({ library, state, dependency, note, path, line }): ReviewedDeployment['rows'] => {
     const origin = dependency === undefined ? (note ?? 'its settings were not read') : `the path dependency ${code(dependency)}`;
@@ -36,7 +39,7 @@ export function deploymentsOf(project: ProjectFacts, discovery: readonly FoundDi
   }));
 }
 
-/** A check that is not for all deployments names its own. */
+/** Returns the manual checks. One that applies to only some deployments is prefixed with their titles. */
 export function checksOf(project: ProjectFacts): readonly ReviewedCheck[] {
   const { checks, deployments: all } = formationOf(project);
   return checks.map(({ id, message, confirm, place, deployments }) => {
@@ -46,7 +49,7 @@ export function checksOf(project: ProjectFacts): readonly ReviewedCheck[] {
   });
 }
 
-/** The topologies of the project. An entry that only merges options into another is none of its own. */
+/** Returns the project's topologies, skipping config entries that only add options to one defined elsewhere. */
 export function topologiesOf({ project, spotOf }: Reading): ReviewedCluster['topologies'] {
   const { topologies } = project;
   const modelled = formationOf(project).deployments[0]?.discovery ?? [];
@@ -60,7 +63,7 @@ export function topologiesOf({ project, spotOf }: Reading): ReviewedCluster['top
       name,
       ...(strategy !== undefined && { strategy }),
       ...(environment && { environment }),
-      // What a deployment gives the variable is in its own rows.
+      // Strip the deployment-specific value of the variable, which each deployment's own rows show.
       ...(enabled?.kind === 'unknown' && {
         condition: enabled.reason.replace(/ \((?:this deployment sets|did not find a value for) .*/, ''),
       }),

@@ -1,11 +1,11 @@
-/** A component in few words, and the place that stands for it. */
+/** Short labels and representative locations for a review's components. */
 
 import { capital, continued } from '../text/words';
 import type { ReviewedPart } from './facts';
 import { placesOf } from './points';
 import type { Spot } from './reading';
 
-/** By kind, where the heading is long. */
+/** Replacements for long headings, by kind id. */
 const labels: Readonly<Record<string, string>> = {
   decision: 'custom elections and quorums',
   'visible-election': 'choice among visible nodes',
@@ -25,10 +25,10 @@ const labels: Readonly<Record<string, string>> = {
   ets: 'ETS tables',
 };
 
-/** Other headings begin with the name of a library. */
+/** Matches headings that can be lower-cased mid-sentence. Other headings start with a library name. */
 const commonWord = /^(?:Calls|Custom|Database|Distributed|Leases|Local|Locks|Node|Rate|Replicated) /;
 
-/** Within a sentence. A heading that states a premise is kept whole. */
+/** Returns the part's label for use mid-sentence. A part with a `premise` keeps its full, more cautious heading. */
 const phraseOf = ({ kind, heading, premise }: ReviewedPart): string =>
   (premise ? undefined : labels[kind]) ?? (commonWord.test(heading) ? continued(heading) : heading);
 
@@ -40,6 +40,6 @@ export const isBenchmark = (path: string): boolean => /(?:^|\/)bench(?:marks?)?\
 
 const isAside = ({ path }: Spot): boolean => !/^(?:lib|apps)\//.test(path) || isBenchmark(path);
 
-/** The application's own code comes before path dependencies and benchmarks. */
+/** Returns the part's locations, with the application's own code before path dependencies and benchmarks. */
 export const mainPlacesOf = (part: ReviewedPart): readonly Spot[] =>
   [...placesOf(part)].sort((a, b) => Number(isAside(a)) - Number(isAside(b)));

@@ -1,4 +1,4 @@
-/** Values that only go into logs and metrics, so that a wrong one changes nothing that the nodes do. */
+/** Detects values that flow only into logs and metrics, where an error does not affect behaviour. */
 
 import { type Onward, traceForward } from '../analysis/values/flow/forward';
 import { isLogging } from '../analysis/values/logging';

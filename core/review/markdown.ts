@@ -1,4 +1,4 @@
-/** A review as Markdown. Names from the project are never Markdown themselves. */
+/** Renders a review as Markdown. Names from the project are escaped, so they are never interpreted as markup. */
 import { bullets, codeSpan, joinLines, numbered, proseMarkdown, table } from '../text/markdown';
 import type { Action } from './actions';
 import type { Cut } from './cut';
@@ -11,7 +11,10 @@ type ShowPlace = (spot: Spot) => string;
 
 const plainPlace: ShowPlace = ({ path, line }) => codeSpan(`${path}:${line}`);
 
-/** With `whole` the evidence follows. `terminalRows` lays out the table for a terminal, which shows the end: the verdict then comes last. */
+/**
+ * `whole` appends the evidence. `terminalRows` renders the table for a terminal, and moves the verdict to the end, where it stays on
+ * screen.
+ */
 export function reviewMarkdown(
   document: ReviewDocument,
   whole: boolean,
@@ -39,7 +42,7 @@ export function reviewMarkdown(
   ]);
 }
 
-/** For assistants: without the table, and with the first thing to check. */
+/** Renders a short version for AI assistants. It omits the partition table, and includes the first manual check. */
 export function answersMarkdown(document: ReviewDocument): string {
   const answers = document.answers.map((answer) => ({ ...(answer.points[0] && { brief: answer.points[0] }), ...answer }));
   return joinLines([
@@ -109,7 +112,7 @@ function sectionLines({ title, blocks }: Section, place: ShowPlace): readonly st
   ];
 }
 
-/** Places that are listed without the evidence. */
+/** The maximum number of locations per point when the evidence is not shown. */
 const mostPlaces = 3;
 
 function pointLine({ text, at = [], severity, rule }: Point, place: ShowPlace, whole: boolean): string {

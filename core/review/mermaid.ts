@@ -1,10 +1,10 @@
-/** A review as a Mermaid flowchart: both sides of a partition, and how each part is on either. */
+/** Renders a review as a Mermaid flowchart of each part's behaviour on both sides of a partition. */
 
 import { continued } from '../text/words';
 import type { ReviewedPart } from './facts';
 import type { Review } from './review';
 
-/** A drawing that says as much as it can without sentences; the Markdown has those. */
+/** Uses only the short `glance` texts. The Markdown output has the full sentences. */
 export function reviewMermaid({ project, cluster, parts }: Review): string {
   const { size } = cluster;
 

@@ -1,4 +1,4 @@
-/** The components of a project by kind, and what the project's own code changes about a partition. */
+/** Collects a project's distributed components, groups them by kind, and adjusts each kind's partition behaviour to the project. */
 
 import { groupBy } from '../elixir/facts';
 import { declaredKinds, partKinds } from '../libraries/kinds';
@@ -15,29 +15,32 @@ import type { Reading, Spot } from './reading';
 import { sidesOf } from './sides';
 import { isNeverStarted, isOnlyStarted, type Unused, unusedCode, unusedTexts } from './unused';
 
-/** In the order in which a review shows them. */
+/** All library and custom kinds, in display order. */
 export const reviewKinds: readonly PartKind[] = [...partKinds, ...customKinds].sort(
   (a, b) => purposes.indexOf(a.purpose) - purposes.indexOf(b.purpose),
 );
 
-/** One place of a component. */
+/** One occurrence of a distributed component in the code. */
 interface Component {
   readonly kind: PartKind;
   readonly name: string;
   readonly at: Spot;
   readonly note?: string | undefined;
   readonly isCaveat?: true | undefined;
-  /** The place does not prove the heading of its kind. */
+  /** Whether this occurrence fails its kind's `unproven.unless` condition. */
   readonly isUnproven?: boolean | undefined;
   readonly isPerNode?: true | undefined;
   readonly isLocalOnPurpose?: boolean;
   readonly isSetup?: true | undefined;
   readonly unused?: Unused | undefined;
-  /** Another end of the partition than that of its kind. */
+  /** Overrides the kind's text for what happens after the partition heals. */
   readonly heal?: readonly [full: string, brief: string] | undefined;
 }
 
-/** `stopped` names the searches that ran out of steps. `mayUse`: whether code that was not read may use the components of a kind. */
+/**
+ * `mayUse` returns whether unanalysed code may use components of a kind. The result's `stopped` lists searches that exceeded their step
+ * budget.
+ */
 export function componentsOf(
   readings: readonly Reading[],
   mayUse: (kind: PartKind) => boolean,
@@ -94,7 +97,7 @@ function componentOf(part: Part, { project, spotOf }: Reading): Component {
   };
 }
 
-/** By kind, what only makes sense among several nodes, though it needs no library and no `:rpc`. */
+/** The display text, by kind id, of components that imply a cluster even without a cluster library or `:rpc`. */
 const signs: Readonly<Record<string, string>> = {
   'global-name': '{:global, name}',
   'remote-call': 'calls to other nodes',
@@ -110,7 +113,7 @@ export function componentSignsOf(components: readonly Component[]): ReviewedClus
   });
 }
 
-/** A module that nothing names may be new, or be called from another application, so its component counts. */
+/** Marks a component as unused. `no caller` only adds a note, since the module may be new or be called from another application. */
 function withUse(component: Component, unused: Unused | undefined): Component {
   if (unused !== 'no caller') return { ...component, unused };
   return { ...component, note: [unusedTexts[unused], component.note].filter(Boolean).join('. ') };
@@ -141,7 +144,7 @@ export function partOf(kind: PartKind, components: readonly Component[], finding
   };
 }
 
-/** Several places of one name are one item. They are in the order of the files. */
+/** Groups components with the same name into one item, ordered by path and line. */
 function itemsOf(components: readonly Component[]): ReviewedPart['items'] {
   const sorted = [...components].sort(({ at: a }, { at: b }) => (a.path === b.path ? a.line - b.line : a.path < b.path ? -1 : 1));
   return [...groupBy(sorted, ({ name }) => name)].map(([name, all]) => {
@@ -161,11 +164,11 @@ const perNode = (kind: PartKind): PartKind => ({
   partition: { ...kind.partition, majority: `${alone}.`, minority: 'The same.' },
 });
 
-/** The behaviour of a kind, in this project. */
+/** Returns the kind's partition behaviour, with the components' `heal` overrides applied. */
 function inPartition({ partition, glance }: PartKind, components: readonly Component[]): Pick<PartKind, 'partition' | 'glance'> {
   const [heal, brief] = components.find((each) => each.heal)?.heal ?? [];
   if (heal === undefined || brief === undefined) return { partition, glance };
-  // The names in a registry behave as the registry does.
+  // If a registry's setup has an override, ignore the names registered in it: they behave as the registry does.
   const deciding = components.some((each) => each.isSetup && each.heal) ? components.filter(({ isSetup }) => isSetup) : components;
   const isForAll = deciding.every((each) => each.heal?.[0] === heal);
   return {
@@ -174,7 +177,7 @@ function inPartition({ partition, glance }: PartKind, components: readonly Compo
   };
 }
 
-/** The part without what is unused; nothing where that is all of it. */
+/** Returns the part without its unused items, or an empty list if all of it is unused. */
 export function inUse(part: ReviewedPart): readonly ReviewedPart[] {
   const items = part.items.filter(({ unused }) => !unused);
   return part.unused || (items.length === 0 && part.findings.every(({ unused }) => unused)) ? [] : [{ ...part, items }];

@@ -1,4 +1,4 @@
-/** The statements of a review, and findings as such statements. */
+/** The answers and bullet points of a review, and helpers that turn findings into points. */
 
 import { groupBy } from '../elixir/facts';
 import type { Severity } from '../lint/rule';
@@ -17,27 +17,30 @@ export interface Answer {
     | 'scope'
     | 'unchecked';
   readonly title: string;
-  /** The answer in a sentence or two. An answer without it is shown only with the evidence. */
+  /** The answer in a sentence or two. If absent, the answer appears only in the evidence section. */
   readonly brief?: Point;
-  /** What the points add up to, with its reservations. */
+  /** The conclusion drawn from the points, including caveats. */
   readonly summary: string;
   readonly points: readonly Point[];
 }
 
-/** A statement as prose, with the places that show it. */
+/** A bullet point, with the source locations that support it. */
 export interface Point {
   readonly text: string;
   readonly at?: readonly Spot[];
   readonly severity?: Severity;
   readonly rule?: string;
-  /** What `text` counts or sums up. The page folds it, and Markdown lists it with the evidence. */
+  /** Sub-points that `text` summarises. The page collapses them, and Markdown lists them in the evidence. */
   readonly items?: readonly Point[];
 }
 
-/** Rules in one answer. The others are folded. */
+/** The maximum number of rules listed directly in one answer. The rest are collapsed. */
 const most = 4;
 
-/** One point for each rule, with its id and severity. Its findings may differ in their messages, so those after the first are folded under it. */
+/**
+ * Returns one point per rule, using its first message. Findings with another message or severity, and further rules, go under a final "more
+ * findings" point.
+ */
 export function briefly(findings: readonly ReviewFinding[]): readonly Point[] {
   const points = [...groupBy(findings, ({ rule }) => rule).values()].slice(0, most).flatMap((own): Point[] => {
     const same = own.filter(({ message, severity }) => message === own[0]?.message && severity === own[0].severity);
@@ -51,12 +54,12 @@ export function briefly(findings: readonly ReviewFinding[]): readonly Point[] {
 
 const severities: readonly Severity[] = ['error', 'warning', 'info', 'hint'];
 
-/** The most severe first. */
+/** Sorts findings from most to least severe. */
 export function bySeverity(findings: readonly ReviewFinding[]): readonly ReviewFinding[] {
   return [...findings].sort((a, b) => severities.indexOf(a.severity) - severities.indexOf(b.severity));
 }
 
-/** `2 errors, 1 warning`; `info` has no plural. */
+/** Formats counts by severity, such as `2 errors, 1 warning, 3 info`. */
 export function countedFindings(findings: readonly ReviewFinding[]): string {
   return severities
     .flatMap((severity) => {
@@ -66,17 +69,16 @@ export function countedFindings(findings: readonly ReviewFinding[]): string {
     .join(', ');
 }
 
-/** A finding as a point. */
 export function pointOf({ message, severity, rule, ...at }: ReviewFinding): Point {
   return { text: message, at: [placeOf(at)], severity, rule };
 }
 
-/** Only the place of something that has one. */
+/** Copies only the location fields of an object. */
 export function placeOf({ path, line }: Spot): Spot {
   return { path, line };
 }
 
-/** The first place of each item; where only findings show the part, their places. */
+/** Returns the first location of each item, or the findings' locations if the part has no items. */
 export function placesOf({ items, findings }: ReviewedPart): readonly Spot[] {
   const all = items.length > 0 ? items.flatMap(({ places }) => places.slice(0, 1)) : findings.map(placeOf);
   return [...new Map(all.map((at) => [`${at.path}:${at.line}`, at])).values()];

@@ -1,9 +1,9 @@
-/** Sentences of a review: prose in which back ticks enclose code. Whatever shows them shows everything else as plain text. */
+/** Helpers for review text, in which backticks enclose code and everything else is rendered as plain text. */
 
 import { code } from '../text/markdown';
 
-/** A sign of a cluster is code, unless it is several plain words. */
+/** Wraps a sign of a cluster in backticks, unless it is a phrase of plain words. */
 export const signText = (what: string): string => (/^\w+(?: \w+)+$/.test(what) ? what : code(what));
 
-/** A note about an item, after its name where that is code. */
+/** Prefixes the note with the item's name, if that name starts with code. */
 export const caveatOf = (name: string, note: string): string => (name.startsWith('`') ? `${name}. ${note}` : note);

@@ -1,4 +1,4 @@
-/** A project as a review reads it: the one that is reviewed, or one of its path dependencies. */
+/** One project that a review analyses: the reviewed project itself, or one of its path dependencies. */
 
 import { isForProduction } from '../project/environment';
 import type { ProjectFacts } from '../project/project';
@@ -6,13 +6,13 @@ import { lineStarts, type Place, positionAt } from '../text/positions';
 
 export interface Reading {
   readonly project: ProjectFacts;
-  /** The application, if it is a path dependency. */
+  /** The dependency's name, if this is a path dependency. */
   readonly dependency?: string;
-  /** The path is relative to the project that is reviewed. */
+  /** Converts a source range to a line number, with the path relative to the reviewed project. */
   spotOf(place: Place): Spot;
 }
 
-/** `folder` leads from the reviewed project to this one. */
+/** Creates a `spotOf` function. `folder` is this project's path relative to the reviewed project. */
 export function spotsIn(textOf: (path: string) => string | undefined, folder = ''): Reading['spotOf'] {
   const starts = new Map<string, readonly number[]>();
   return ({ path, range }) => {
@@ -22,7 +22,7 @@ export function spotsIn(textOf: (path: string) => string | undefined, folder = '
   };
 }
 
-/** What the `mix.exs` files ask for, other than for development and tests alone; each name once. */
+/** Returns the production dependencies declared in the `mix.exs` files, without duplicates. */
 export function runningDependencies(readings: readonly Reading[]) {
   const all = readings.flatMap(({ project, spotOf }) =>
     [...project.dependencies.values()].flatMap(({ name, locked, requirement, only, place }) =>
@@ -32,7 +32,7 @@ export function runningDependencies(readings: readonly Reading[]) {
   return all.filter(({ name }, at) => all.findIndex((each) => each.name === name) === at);
 }
 
-/** A place as people see it; the line counts from 1. `path` is relative to the project's root. */
+/** A location for display. `line` counts from 1, and `path` is relative to the project root. */
 export interface Spot {
   readonly path: string;
   readonly line: number;

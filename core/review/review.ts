@@ -19,7 +19,7 @@ import { type Reading, type Spot, spotsIn } from './reading';
 import { scopeOf } from './scope';
 import { wrappersOf } from './wrapped';
 
-/** A finding of a rule, in the project. */
+/** A finding with the path of its file. */
 export interface ProjectFinding {
   readonly rule: Rule;
   readonly severity: Severity;
@@ -33,20 +33,20 @@ export interface ProjectFinding {
 export interface PathDependency {
   readonly name: string;
   readonly declared: Spot;
-  /** Absent where it cannot be read. `folder` is relative to the project's root. */
+  /** Absent if the dependency could not be loaded. `folder` is relative to the project root. */
   readonly found?: { readonly folder: string; readonly project: ProjectFacts };
 }
 
 export interface ReviewInput {
-  /** `"cluster"` of the configuration. */
+  /** The `"cluster"` setting of `.netsplit.json`. */
   readonly cluster?: boolean | undefined;
   readonly pathDependencies?: readonly PathDependency[];
   readonly unchecked?: readonly UncheckedFile[];
   readonly project: ProjectFacts;
-  /** What the project is called where it has no application. */
+  /** The project's name, used if it is an umbrella or has no application. */
   readonly name: string;
   readonly findings: readonly ProjectFinding[];
-  /** The text of a file of the project, relative to its root. */
+  /** Returns the text of the file at a root-relative path. */
   textOf(path: string): string | undefined;
 }
 
@@ -59,11 +59,11 @@ export interface Review extends ReviewFacts, Conclusions {
   };
 }
 
-/** Findings about the cluster itself. */
+/** Matches the rules whose findings belong in the review's "Cluster" section. */
 const clusterRules =
   /^(?:libcluster|dns-cluster|cluster-looks|release-with-short|partisan|full-mesh|overlapping-partitions|node-disconnect|cluster-secrets|quorum-even-or-two-node)/;
 
-/** Reviews a project. Total; what is not known is not there. */
+/** Reviews a project. Works on incomplete input: unknown facts are omitted. */
 export function reviewProject(input: ReviewInput): Review {
   const { project, name, findings, textOf, unchecked = [], pathDependencies = [] } = input;
   const own: Reading = { project, spotOf: spotsIn(textOf) };
@@ -86,7 +86,7 @@ export function reviewProject(input: ReviewInput): Review {
   const isCluster = cluster.evidence === 'signs';
   const components = all
     .filter(({ kind }) => !kind.onlyInCluster || cluster.evidence !== 'none' || runsSeveral(project))
-    // The findings about an election are a component of their own.
+    // Skip elections in files with an `election-*` finding, which the `decision` kind already lists.
     .filter(({ kind, at }) => !/^(?:own|guarded)-election$/.test(kind.id) || !elections.some(({ path }) => path === at.path));
   const present = new Set(components.map(({ kind }) => kind.id));
   const placed = findings.map((finding) => ({ home: sectionOf(finding.rule.id, present), finding: reviewed(finding, own) }));
@@ -124,11 +124,11 @@ export function reviewProject(input: ReviewInput): Review {
   };
 }
 
-/** Where a finding is shown: with the `cluster`, with a kind of part, or with all `other` ones. */
+/** Returns the section for a rule's findings: `cluster`, the id of a part kind, or `other`. */
 function sectionOf(rule: string, present: ReadonlySet<string>): string {
   if (clusterRules.test(rule)) return 'cluster';
   const kind = partKinds.find(({ rules }) => rules?.test(rule))?.id;
-  // Decisions of its own have no other trace than what is found in them.
+  // The `decision` kind has no detection patterns, so findings alone make it appear.
   if (kind === undefined || kind === 'decision' || present.has(kind)) return kind ?? 'other';
   return partKinds.find(({ id }) => present.has(id) && id.split('-')[0] === kind.split('-')[0])?.id ?? 'other';
 }

@@ -1,4 +1,4 @@
-/** What a review looked for, and what it could not see. */
+/** The review's "Scope" section: what was analysed, and which dependencies were not. */
 
 import { groupBy } from '../elixir/facts';
 import { packageOf } from '../libraries/functions';
@@ -12,7 +12,7 @@ import { type Answer, type Point, placeOf } from './points';
 import { type Reading, runningDependencies } from './reading';
 import { mayHoldState, type Wrapper } from './wrapped';
 
-/** `present` are the kinds of components that were found. */
+/** `present` holds the ids of the part kinds that were found. */
 export function scopeOf(
   readings: readonly Reading[],
   present: ReadonlySet<string>,
@@ -36,7 +36,7 @@ export function scopeOf(
   };
 }
 
-/** What only connects nodes has no parts, and remote calls are shown without any. */
+/** Whether the review describes a dependency. Discovery, transport and RPC libraries count even without `parts`. */
 export function isModelled(dependency: string): boolean {
   const { file, discovery, transport } = packageOf(dependency) ?? {};
   return Boolean(discovery ?? transport ?? file?.parts ?? file?.functions?.some(([, does]) => does === 'runs on other nodes'));
@@ -44,7 +44,7 @@ export function isModelled(dependency: string): boolean {
 
 const namesOf = (all: readonly Named[]): string => enumerated(all.map(({ name }) => code(name)));
 
-/** A sentence on what may change an answer; empty where nothing is known to. */
+/** Returns a sentence naming unanalysed code that could change an answer, or an empty string if there is none. */
 export function gapOf({ scope, unchecked }: ReviewFacts): string {
   const wrapped = scope.wrappers
     .filter(mayHoldState)

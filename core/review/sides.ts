@@ -1,4 +1,4 @@
-/** `parts[].sides` of the JSON review: what each side of a partition has, from a fixed vocabulary that scripts can compare with. */
+/** Computes `parts[].sides` of the JSON review: each side's behaviour in a partition, from a fixed vocabulary that scripts can rely on. */
 import type { Consistency, PartKind } from '../libraries/part';
 
 export type Side =
@@ -37,7 +37,7 @@ const byKind: Readonly<Record<string, Sides>> = {
   tracker: both('only within itself'),
 };
 
-/** A kind without a consistency model only sends messages, which reach the connected nodes. */
+/** By default, a kind without a consistency model is assumed to only send messages, which stay on their own side. */
 export function sidesOf({ id, consistency }: Pick<PartKind, 'id' | 'consistency'>): Sides {
   return byKind[id] ?? (consistency ? byConsistency[consistency] : both('only within itself'));
 }

@@ -1,4 +1,4 @@
-/** Components that hold nothing in production, as far as the files show. In doubt, a component counts as used. */
+/** Detects components that are unused in production. A component counts as used unless the files show otherwise. */
 
 import { roleOf } from '../analysis/sources/file-role';
 import { lastPart } from '../analysis/sources/project-sources';
@@ -24,14 +24,19 @@ export const unusedTexts = {
 
 export type Unused = keyof typeof unusedTexts;
 
-/** Why the code at a place does not run in production. `library` is a module that its module may `use` without being called by it. */
+/**
+ * Returns why the code does not run in production, or undefined if it may. A `use` of `library` is not taken as a sign that a framework
+ * calls the module.
+ */
 export function unusedCode(place: Place, { project, dependency }: Reading, library?: string): Unused | undefined {
   if (exclusionOf(project.code, project, place)) return 'not in production';
-  // The callers of a library are in other projects.
+  // Skip the caller check for libraries and path dependencies, whose callers are in other projects.
   return dependency === undefined && isApplication(project) && isInUnnamedModule(place, project, library) ? 'no caller' : undefined;
 }
 
-/** These start nothing by themselves. With any other `use` or behaviour, a framework may find the module without its name. */
+/**
+ * Matches behaviours whose modules run only if code refers to them. With any other `use` or behaviour, a framework may discover the module.
+ */
 const passive = /^(?:GenServer|Agent|Task|(?:Dynamic)?Supervisor|:gen_server|:gen_statem)$/;
 
 function isInUnnamedModule({ path, range }: Place, { code, deploymentFiles }: ProjectFacts, library: string | undefined): boolean {
@@ -63,7 +68,7 @@ export function isOnlyStarted(part: Part, own: Reading, readings: readonly Readi
   const isCallbackModule = own.project.code.moduleNamed(within)?.uses.some(({ module }) => module === library);
   if ((name !== undefined && isUsed(name)) || (isCallbackModule && isUsed(within))) return false;
   if (!isUsed(library)) return true;
-  // The library is in use, perhaps for another instance. A supervisor's child is reached by its name, unless names are computed.
+  // The library is used, but perhaps for another instance. A named child that nothing refers to is unused, unless the code computes names.
   const isChild = own.project.children.get(library)?.some((child) => child.path === path && contains(child.range, range)) ?? false;
   return name !== undefined && isChild && !codes.some((code) => code.filesWith([computesNames, ...partsOf(library)]).length > 0);
 }
@@ -85,15 +90,18 @@ function refersTo(code: Code, name: string): boolean {
   return code.gather([word], referencesIn).some(({ names, unread }) => names.has(name) || unread.includes(word));
 }
 
-/** Whether a call starts a process or tells it its peers. */
+/** Whether a call only starts a process or configures it, for example with its peers. */
 const isSetup = ({ module = '', name }: Call): boolean =>
   /^(?:start_link|child_spec|init|set_neighbours|add_node_to_scopes|set_event_handler)$/.test(name) ||
   (module.endsWith('.Cluster') && /^(?:set_)?members$/.test(name));
 
-/** The modules and atoms that a file names other than to start or configure them. `unread` is text that has no facts. */
+/**
+ * Returns the modules and atoms that a file refers to, other than to start or configure them. `unread` is the text of `quote` blocks, or
+ * the whole file if it has syntax errors.
+ */
 function referencesIn(file: FileFacts) {
   const children = new Set(childrenIn(file).map(({ range }) => range.start));
-  // `{Registry, key}` in a via tuple has the form of a start too.
+  // Keep only real starts: `{Registry, key}` in a via tuple has the same shape as a child spec.
   const starts = startsIn(file).filter(
     ({ whole, options }) => whole.kind === 'call' || children.has(whole.range.start) || keywordValue(options, 'name'),
   );

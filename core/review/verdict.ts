@@ -1,4 +1,4 @@
-/** The first line of a review: the gravest thing that was found. It never says that a project is safe. */
+/** The first line of a review: its most severe result. A verdict never claims that a project is safe. */
 
 import type { Tone } from '../picture/look';
 import { inPartition, type Priority } from './actions';
@@ -20,7 +20,7 @@ export function verdictOf(facts: ReviewFacts, first: Priority | undefined): Verd
   return { tone, text: isAside || facts.cluster.evidence !== 'signs' ? `${text} ${outlookOf(facts, 1)}` : text };
 }
 
-/** What a partition does, in at most so many effects. */
+/** Summarises what a partition would do, naming at most `most` effects. */
 function outlookOf({ cluster, parts }: ReviewFacts, most: number): string {
   if (cluster.evidence !== 'signs')
     return cluster.declared === false || cluster.signs.length > 0 ? 'Reviewed as a single node.' : 'No sign of a cluster was recognised.';
@@ -35,7 +35,7 @@ function outlookOf({ cluster, parts }: ReviewFacts, most: number): string {
   return `${inPartition(cluster, effects.slice(0, most).join(', and '))}${gap ? ' What the nodes send each other was not recognised.' : ''}`;
 }
 
-/** By kind or consistency. */
+/** Low-risk effects of a partition, keyed by kind id or consistency model. */
 const mildEffects = [
   ['majority', 'replicated commits need a majority'],
   ['remote-call', 'calls to the other side fail'],

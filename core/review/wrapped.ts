@@ -1,14 +1,17 @@
-/** Distributed libraries that a project gets through another dependency, as `mix.lock` shows them. */
+/** Finds distributed libraries that the project depends on transitively, according to `mix.lock`. */
 
 import { packageOf } from '../libraries/functions';
 import { readRequirements } from '../libraries/versions';
 import { type Reading, runningDependencies, type Spot } from './reading';
 
-/** The place is that of the dependency in `mix.exs`. */
+/** A direct dependency that pulls in distributed libraries, located at its entry in `mix.exs`. */
 export interface Wrapper extends Spot {
   readonly name: string;
   readonly requires: readonly string[];
-  /** It comes from Git, so the lock does not list what it requires. `requires` are the locked libraries that nothing else asks for. */
+  /**
+   * Set for a Git dependency, whose requirements the lock omits. `requires` is then a guess: the locked libraries that nothing else
+   * requires.
+   */
   readonly isPresumed?: true;
 }
 
@@ -28,7 +31,7 @@ export function wrappersOf(readings: readonly Reading[]): readonly Wrapper[] {
   const required = new Set([...locked.values()].flatMap((names) => names ?? []));
   const isDeclared = (name: string): boolean => readings.some(({ project }) => project.dependencies.get(name)?.place);
   const orphans = [...locked.keys()].filter((name) => !required.has(name) && !isDeclared(name));
-  // A distributed library from Git explains them: Horde brings `delta_crdt`.
+  // If a distributed library itself comes from Git, attribute the orphans to it. For example, Horde requires `delta_crdt`.
   const isExplained = [...locked].some(([name, requires]) => requires === undefined && isDistributed(name) && isDeclared(name));
   const unexplained = isExplained
     ? []
@@ -41,5 +44,5 @@ export function wrappersOf(readings: readonly Reading[]): readonly Wrapper[] {
   });
 }
 
-/** Whether it may do more than find nodes. */
+/** Whether the dependency pulls in a library that does more than node discovery. */
 export const mayHoldState = ({ requires }: Wrapper): boolean => requires.some((name) => !packageOf(name)?.discovery);

@@ -1,4 +1,4 @@
-/** Calls and names that reach across nodes: which primitive of distributed Elixir stands at a place. */
+/** Hovers that explain how a distributed call, child spec or process name behaves in a partition. */
 
 import { countOf } from '../analysis/nodes/visible-nodes';
 import { definitionOf } from '../analysis/values/data-flow';
@@ -19,13 +19,13 @@ import type { Lesson } from './lesson';
 
 const hovers = libraries.flatMap((library) => library.hovers ?? []);
 
-/** What the file and its project say about a place. */
+/** The file being hovered over, and its project. */
 interface Place {
   readonly file: FileFacts;
   readonly project: ProjectFacts | undefined;
 }
 
-/** The lesson about the call, child or name at `offset`; undefined where there is nothing to teach. */
+/** Returns the hover for the call, child spec or process name at `offset`, if there is one. */
 export function callLessonAt(file: FileFacts, offset: number, project: ProjectFacts | undefined): Lesson | undefined {
   const place = { file, project };
   const isHere = ({ start, end }: Range): boolean => start <= offset && offset <= end;
@@ -56,7 +56,7 @@ function lesson(what: string, range: Range, { split, heal, rules, reference }: H
   return { range, text, rules, ...(reference !== undefined && { reference }) };
 }
 
-/** The call from its name on; its name alone where it goes on over further lines, which would all light up. */
+/** Returns the range to highlight: from the callee to the end of the call, or only the callee if the call spans several lines. */
 function wrote(file: FileFacts, { callee, range }: Call): Range {
   const whole = { start: callee.start, end: range.end };
   return /[\r\n]/.test(file.text.slice(whole.start, whole.end)) ? callee : whole;
@@ -73,13 +73,13 @@ function primitiveOf(place: Place, call: Call): Hover | undefined {
   return remoteSend.functions.includes(name) && isRemote(file, target) ? remoteSend : undefined;
 }
 
-/** Functions that a module of the project has because it uses one of a library: `MyApp.Presence.track`, `MyAppWeb.Endpoint.broadcast`. */
+/** Maps a call to a function injected by `use` to its library name: `MyApp.Presence.track` to `Phoenix.Presence.track`. */
 function usedAs({ file, project }: Place, { module = '', name }: Call): readonly string[] {
   const uses = (file.modules.find((def) => def.name === module) ?? project?.code.moduleNamed(module))?.uses ?? [];
   return uses.flatMap((use) => (isUsed(use.module) ? `${use.module}.${name}` : []));
 }
 
-/** `{name, node}` of another node, or a name in the whole cluster. */
+/** Whether the target is a cluster-wide name, or a `{name, node}` whose node is not `node()`. */
 function isRemote(file: FileFacts, target: Expr): boolean {
   const value = definitionOf(file, target);
   if (value.kind !== 'tuple') return false;
@@ -88,7 +88,7 @@ function isRemote(file: FileFacts, target: Expr): boolean {
   return value.items.length === 2 && !(node?.kind === 'call' && node.name === 'node' && node.args.length === 0);
 }
 
-/** Of the hovers of a function, the one for these arguments in this project. */
+/** Picks the function's hover that fits these arguments and this project. */
 function hoverAt(place: Place, name: string, range: Range, args: readonly Expr[] = []): Hover | undefined {
   const all = hovers.filter(({ functions }) => functions.includes(name));
   if (all.length === 0) return undefined;
@@ -100,17 +100,17 @@ function hoverAt(place: Place, name: string, range: Range, args: readonly Expr[]
   );
 }
 
-/** The kinds of the parts that a site is about: the one that is made there, else those that its first argument names, else all. */
+/** Returns the kind ids of the parts that a site refers to: those created there, else those named by its first argument, else all. */
 function kindsAt(place: Place, { path, range, given }: Site, id: string | undefined): readonly string[] {
   const kind = declaredKinds.find((each) => [each, ...(each.variants ?? [])].some((variant) => variant.id === id));
-  // A mere use does not tell how the thing was created.
+  // Skip fallback patterns: they match mere uses, which do not show how the part was created.
   const parts = kind ? findParts({ ...kind, found: (kind.found ?? []).filter(({ isFallback }) => !isFallback) }, place) : [];
   const here = parts.filter((part) => part.path === path && part.range.start === range.start);
   const named = parts.filter(({ name }) => name === given[0]?.shown);
   return ([here, named].find(({ length }) => length > 0) ?? parts).map((part) => part.kind.id);
 }
 
-/** The voters that a call starts, where they are written out. */
+/** Returns a line on the quorum size, if the call starts a known number of voters. */
 function membersOf(file: FileFacts, call: Call): readonly string[] {
   const members = argumentOf(call, 'members');
   const count = members && countOf(file, members);
@@ -119,7 +119,7 @@ function membersOf(file: FileFacts, call: Call): readonly string[] {
   return [`**${count} members:** a majority is ${majority(count)}, so ${tolerated === 0 ? 'none' : tolerated} can fail.`];
 }
 
-/** `{Horde.Registry, options}` in a list of children, on its module. */
+/** Returns the hover for a child spec such as `{Horde.Registry, options}`, if `offset` is on its module. */
 function childAt(place: Place, tuple: Tuple, offset: number): Lesson | undefined {
   const [module, options] = tuple.items;
   if (module?.kind !== 'alias' || !options || tuple.items.length !== 2 || module.range.end < offset) return undefined;
@@ -127,7 +127,7 @@ function childAt(place: Place, tuple: Tuple, offset: number): Lesson | undefined
   return primitive && lesson(`\`${module.name}\``, module.range, primitive);
 }
 
-/** `{:global, name}` or `{:via, Horde.Registry, term}` where it names a process, up to the term. */
+/** Returns the hover for a process name such as `{:global, term}` or `{:via, Horde.Registry, term}`, unless `offset` is inside `term`. */
 function nameAt(place: Place, tuple: Tuple, offset: number): Lesson | undefined {
   const { file } = place;
   const name = clusterNameOf(file, tuple);
@@ -136,7 +136,9 @@ function nameAt(place: Place, tuple: Tuple, offset: number): Lesson | undefined 
   return primitive && lesson(`A name registered in \`${name.registry}\``, tuple.range, primitive);
 }
 
-/** `{:via, …}` says it by itself; `{:global, name}` may be any tuple, unless it is a `name:` or the target of a call. */
+/**
+ * Whether the tuple is used as a process name. `{:via, …}` always is. `{:global, name}` counts only as a `name:` option or a call's target.
+ */
 function isName(file: FileFacts, tuple: Tuple): boolean {
   if (tuple.items.length === 3) return true;
   const parent = parentOf(file, tuple);

@@ -1,13 +1,13 @@
-/** What there is to learn about a place in a file, whether or not something is wrong there. Types only. */
+/** The content of an explanatory hover, shown whether or not the code has a finding. */
 import type { Range } from '../text/positions';
 
 export interface Lesson {
-  /** The call or expression that it is about. */
+  /** The range of the call or expression that the hover explains. */
   readonly range: Range;
-  /** Markdown, without links: where the pages of the rules are only the host knows. */
+  /** Markdown without links, because only the host knows the URLs of the rule pages. */
   readonly text: string;
-  /** Ids of rules whose pages say more, the closest first. */
+  /** Ids of the rules whose pages to link, most relevant first. */
   readonly rules: readonly string[];
-  /** A page of somebody else's, where no rule's says more. */
+  /** An external documentation URL, for topics that no rule page covers. */
   readonly reference?: string;
 }

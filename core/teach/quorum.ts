@@ -1,4 +1,4 @@
-/** A quorum where it is computed or compared with: what it takes for each size of the cluster, and what that tolerates. */
+/** The hover for a quorum calculation or comparison: a table of the majority and tolerated failures per cluster size. */
 
 import { countsAbsent, decidesForNodes } from '../analysis/nodes/counted-nodes';
 import { actualTotal, namedQuorumsIn, needsOnly, quorumComparisonsIn, shortName } from '../analysis/nodes/quorum';
@@ -13,17 +13,17 @@ import { codeSpan } from '../text/markdown';
 import type { Range } from '../text/positions';
 import type { Lesson } from './lesson';
 
-/** Sizes that are always shown: those that clusters of voters have. */
+/** Typical numbers of voters, which the table always includes. */
 const usual: readonly number[] = [2, 3, 4, 5, 6, 7];
 
 interface Quorum {
   readonly range: Range;
   readonly half: HalfBased;
-  /** What it asks for; undefined where that is not certain, or what is counted are failures. */
+  /** The threshold that the quorum requires. Undefined if it is uncertain, or if the code counts failures instead of votes. */
   readonly need?: Need;
 }
 
-/** The lesson about the quorum at `offset`; undefined where there is none. */
+/** Returns the hover for the quorum at `offset`, if there is one. */
 export function quorumLessonAt(file: FileFacts, offset: number, project: ProjectFacts | undefined): Lesson | undefined {
   const quorum = quorumAt(file, offset);
   if (!quorum) return undefined;
@@ -40,7 +40,9 @@ export function quorumLessonAt(file: FileFacts, offset: number, project: Project
   return { range: quorum.range, text: parts.join('\n\n'), rules: [quorum.need ? pages[quorum.need] : pages.majority] };
 }
 
-/** What is certain. Whether half is too little, or more than a majority too much, depends on who is counted: that is for the rules to say. */
+/**
+ * Describes the quorum only in the certain cases. Whether other thresholds are wrong depends on what is counted, which the rules decide.
+ */
 function verdictOn(file: FileFacts, total: Expr, { need }: Quorum): string {
   if (visibleNodesOf(file, total).length > 0) return ': this counts the visible nodes, so each side of a partition has its own quorum.';
   return need === 'majority' ? ': this requires a majority, so at most one side of a partition has a quorum.' : '';
@@ -71,13 +73,16 @@ function needOf(half: HalfBased): { readonly need?: Need } {
   return need !== undefined && needsOnly(half, need) ? { need } : {};
 }
 
-/** `quorum = div(n, 2) + 1` with its name. */
+/** Widens a value to the assignment, pair or attribute that names it, such as `quorum = div(n, 2) + 1`. */
 function wholeOf(file: FileFacts, value: Expr): Expr {
   const parent = parentOf(file, value);
   return parent?.kind === 'match' || parent?.kind === 'pair' || parent?.kind === 'attribute-write' ? parent : value;
 }
 
-/** The sizes of this cluster, each with where it is said: in the code, else what the project says, else how many instances its deployments run. */
+/**
+ * Maps the project's cluster sizes to a label for their source. Prefers a number in the code, then the declared cluster size, then replica
+ * counts.
+ */
 function sizesOf(file: FileFacts, total: Expr, project: ProjectFacts | undefined): ReadonlyMap<number, string> {
   const written = numberOf(file, total);
   if (written !== undefined && isSize(written)) return new Map([[written, 'written here']]);

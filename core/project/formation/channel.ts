@@ -1,4 +1,4 @@
-/** Whether PostgreSQL carries the channel on which the nodes of libcluster_postgres announce themselves. */
+/** Checks that the channel on which libcluster_postgres nodes announce themselves is valid in PostgreSQL. */
 import { postgresChannel } from '../../libraries/libcluster';
 import { literalOf } from '../platforms/values';
 import { isBefore, isUnreleased } from '../project';
@@ -6,7 +6,7 @@ import { type Doubt, type Problem, placeOf, related, rpcOn, type Subject } from 
 
 const { strategy, option: key, limit, quotedSince } = postgresChannel;
 
-/** What `NOTIFY` leaves as it is, without quotes. */
+/** Matches channel names that `NOTIFY` accepts unquoted and does not case-fold. */
 const plainIdentifier = /^[a-z_][a-z\d_$]*$/;
 
 export function* testChannel(subject: Subject): Iterable<Problem | Doubt> {
@@ -16,7 +16,7 @@ export function* testChannel(subject: Subject): Iterable<Problem | Doubt> {
     const option = site.options[key];
     if (!option && (site.isOpen || !site.topology?.config) && project.code.mentions(key)) continue;
     const isUnquoted = isBefore(project, postgresChannel.package, quotedSince) && !isUnreleased(project, postgresChannel.package);
-    // Without a lock file, `~> 0.1` also allows the version that quotes.
+    // Without a lock file, `~> 0.1` could also resolve to a version that quotes the channel.
     const isLocked = project.dependencies.get(postgresChannel.package)?.locked !== undefined;
     const channel = option ? literalOf(dialer.option(key) ?? []) : literalOf(node.cookieText)?.replace(/\W/g, '_');
     const isLong = channel !== undefined && channel.length > limit;

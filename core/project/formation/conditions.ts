@@ -14,14 +14,19 @@ import { bitOf, environmentsAt } from '../environment';
 export interface Condition {
   /** A clause, such as "it runs only if `enabled?` holds". */
   readonly text: string;
-  /** The environment variable that it reads. `isCompared`: with a string, so its value is no secret. */
+  /**
+   * The environment variable that the condition reads. If `isCompared`, it is compared with a string literal, so its value is no secret.
+   */
   readonly variable?: { readonly name: string; readonly fallback?: string; readonly isCompared: boolean };
 }
 
 /** A value with more uses than this counts as unconditional. */
 const maxUses = 20;
 
-/** The innermost branch around the expression, or around every use of the variable or private function that holds it. A test that the variable `given` is not empty is none. */
+/**
+ * Returns the innermost condition around the expression, or around every use of the variable or private function that contains it. Ignores
+ * conditions that only check that the variable `given` is non-empty.
+ */
 export function conditionOf(file: FileFacts, e: Expr, given?: Expr): Condition | undefined {
   const callers = (site: Expr) => [byUse(file).callers(site)].find((uses) => uses.length <= maxUses) ?? [];
   const ways = [...waysTo([e], { callers, stopAt: (use) => conditionAround(file, use, given) && true, limits: { hops: 3 } })];
@@ -39,7 +44,7 @@ function conditionAround(file: FileFacts, e: Expr, given?: Expr): Condition | un
   return def && def.clauses.length > 1 ? { text: `it runs only in one clause of ${code(def.name)}` } : undefined;
 }
 
-/** Whether a branch is taken whenever the setting in the variable is configured. */
+/** Whether the branch only checks that the setting held in the variable `given` is configured. */
 function asksOnlyFor(file: FileFacts, given: Expr, parent: Expr, child: Expr): boolean {
   const value = evaluate(file, parent.kind === 'case' ? parent.subject : given);
   if (given.kind !== 'variable' || value.kind !== 'unknown' || value.source?.kind !== 'configuration') return false;
@@ -89,7 +94,10 @@ function branchOf(file: FileFacts, parent: Expr, child: Expr): Condition | undef
   return only(text, parent.subject, pattern.kind === 'string');
 }
 
-/** `Enum.filter(& &1)`, `Enum.reject(&is_nil/1)` and their like keep every child specification and topology. */
+/**
+ * Whether a filter removes only placeholders, like `Enum.filter(& &1)` or `Enum.reject(&is_nil/1)`, and so keeps every child spec and
+ * topology.
+ */
 function dropsOnlyNil({ name, args: [, test] }: Call): boolean {
   const keeps = name === 'filter';
   if (test?.kind === 'capture') return test.name === (keeps ? 'identity' : 'is_nil');
@@ -100,12 +108,12 @@ function dropsOnlyNil({ name, args: [, test] }: Call): boolean {
   return truthFor(parameter?.name ?? '&1', clause.body) === keeps;
 }
 
-/** What stands in a list for a child that is left out: `nil`, `false`, another atom or `[]`. */
+/** Whether the expression is a placeholder for an omitted child: `nil`, `false`, another atom or `[]`. */
 const isPlaceholder = (e: Expr): boolean => e.kind === 'atom' || (e.kind === 'list' && e.items.length === 0);
 
 const testsOfPresence = new Map(Object.entries({ is_nil: false, 'empty?': false, 'any?': true, is_list: true, length: true }));
 
-/** Whether a test holds if the variable is no placeholder; undefined if that depends on more. */
+/** Evaluates a condition, assuming that the variable is not a placeholder. Returns undefined if that does not decide it. */
 function truthFor(variable: string, e: Expr): boolean | undefined {
   const isItem = (each: Expr | undefined): boolean => isVariable(each, variable);
   const [only, other] = e.kind === 'block' ? e.body : [];

@@ -1,4 +1,4 @@
-/** The rule that reports each contradiction. */
+/** Maps each cluster formation problem to the id of the rule that reports it. */
 export const rules = {
   'short-names': 'release-with-short-names',
   'distribution-off': 'release-with-short-names',

@@ -31,7 +31,7 @@ export function* testCookies(subject: Subject): Iterable<Problem | Doubt> {
   const [first] = peers;
   const other = first && first.release === node.release ? literalOf(first.cookieText) : undefined;
   const isCompose = node.container?.platform === 'compose';
-  // Two workloads of Kubernetes may be two clusters; services of one Compose file with discovery are one.
+  // Services in one Compose file form one cluster. Kubernetes workloads may not, so require the same manifest and discovery query.
   const isOneCluster = isCompose
     ? first?.container?.place.path === node.container?.place.path
     : active?.query !== undefined &&

@@ -1,4 +1,4 @@
-/** A node → its plain description in the model. */
+/** Converts an analysed node to the serialisable `Deployment` of the formation model. */
 import { code } from '../../text/markdown';
 import type { Place } from '../../text/positions';
 import { holesIn, show, type Text } from '../platforms/values';
@@ -9,7 +9,7 @@ import { type Dialer, hostKindOf, type Name, type Node, type Setting, unknownOf 
 import { isOneOff } from './problem';
 
 export function deploymentOf(node: Node, nodes: readonly Node[], locate: (place: Place) => Location): Deployment {
-  /** A variable that is set before a script is loaded may not keep its value. */
+  /** Adds a caveat to the origin of a setting that a script sourced later could override. */
   function overridable<Value>(setting: Setting<Value>): Setting<Value> {
     const { loaded } = node.start;
     if (!loaded || 'reason' in setting || !setting.place) return setting;
@@ -21,7 +21,9 @@ export function deploymentOf(node: Node, nodes: readonly Node[], locate: (place:
       : { ...setting, origin: `${setting.origin}, unless a script that \`${loaded.place.path}\` loads overrides it` };
   }
 
-  /** Says if a value is only the image's default, or is a default because the image leaves out the file that has one of the `words`. */
+  /**
+   * Adds a caveat to the origin if the value is only the image's default, or if the image omits a release template that matches `words`.
+   */
   function qualified<Value>(setting: Setting<Value>, words: RegExp): Setting<Value> {
     const { image, container, ignoredTemplates } = node;
     if ('reason' in setting || !image) return setting;
@@ -102,7 +104,9 @@ export function deploymentOf(node: Node, nodes: readonly Node[], locate: (place:
   };
 }
 
-/** Several services of one Compose file that run the same image count as its nodes. One-off commands do not. */
+/**
+ * Counts the services of a Compose file that run the same image as replicas, except one-off commands. Returns undefined for fewer than two.
+ */
 function servicesLike(node: Node, nodes: readonly Node[]): Container['replicas'] {
   const keyOf = ({ container: each, release, distribution }: Node): string | undefined => {
     if (each?.platform !== 'compose' || isOneOff(each) || distribution.value === 'none') return undefined;
@@ -120,7 +124,7 @@ function servicesLike(node: Node, nodes: readonly Node[]): Container['replicas']
   return { min: count, max: count, place: first.place, origin: `in all, of ${like.length} services that run this release` };
 }
 
-/** Whether a part of it is known. */
+/** Whether the text has a literal part or a usable fallback, and so is worth displaying. */
 const isTelling = (text: Text): boolean =>
   text.some((part) => typeof part === 'string' && part !== '') || holesIn(text).some((hole) => hole.fallback && !hole.unread);
 
@@ -128,7 +132,7 @@ function nodeNameOf({ base, host }: Name): NodeName {
   return { text: `${show(base)}@${show(host)}`, basename: show(base), host: show(host), hostKind: hostKindOf(host) };
 }
 
-/** Undefined if the option is given, or may be. */
+/** Returns a "did not find the option" result, or undefined if the option is present or might be. */
 const missing = (site: Dialer['site'], option: string | undefined): Setting<never> | undefined =>
   option === undefined || site.isOpen || site.options[option]
     ? undefined

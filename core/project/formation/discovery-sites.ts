@@ -1,4 +1,4 @@
-/** Where the code of a project configures node discovery, as plain data. */
+/** Finds the places in the project's code that configure node discovery. */
 
 import { roleOf } from '../../analysis/sources/file-role';
 import { ingredientsOf } from '../../analysis/values/data-flow';
@@ -17,7 +17,7 @@ import { startsIn } from '../sites';
 import { hostsOf, isOfLibcluster, isSwitchedOn, topologiesIn } from '../topologies';
 import { type Condition, conditionOf } from './conditions';
 
-/** A value as pieces: known text, a variable of the system, a setting of an application, or `{}` for anything else. */
+/** A value as a concatenation of literal text, environment variables and application settings. `{}` is an unknown piece. */
 export type Written = readonly (string | Reference)[];
 
 export interface Reference {
@@ -33,20 +33,20 @@ export interface Option extends Place {
 export interface DiscoverySite extends Place {
   readonly module: string;
   readonly options: Readonly<Record<string, Option>>;
-  /** `query` is the first of a list. */
+  /** Whether `query` was a list of several, of which only the first is recorded. */
   readonly hasMoreQueries?: true;
-  /** There may be more options. */
+  /** Whether the option list is only partly known. */
   readonly isOpen: boolean;
-  /** A variable of the system decides whether it runs. */
+  /** Whether an environment variable decides if this discovery runs. */
   readonly isSwitched: boolean;
-  /** It is in a branch or a function clause that may not be the one for production. */
+  /** Whether the site is in a branch or function clause that production might not take. */
   readonly isConditional?: true;
-  /** The branch that it is in or is used in. */
+  /** The condition of the branch that contains or uses the site. */
   readonly condition?: Condition;
-  /** Its own functions resolve names or make connections. */
+  /** Whether project code replaces the library's name resolution or connect function. */
   readonly isCustom: boolean;
   readonly hosts?: { readonly nodes: readonly string[]; readonly range: Range };
-  /** The variable of the system from which `hosts` is computed. */
+  /** The environment variable from which `hosts` is computed. */
   readonly hostsVariable?: string;
   readonly topology?: { readonly name: string; readonly isOfLibcluster: boolean; readonly disconnects: boolean; readonly config?: Range };
 }
@@ -97,10 +97,10 @@ function conditionAt(file: FileFacts, e: Expr): Pick<DiscoverySite, 'condition'>
   return condition ? { condition } : {};
 }
 
-/** A module of the project that is called like the library's, such as a copy of it. */
+/** Whether the module is the project's own version of `DNSCluster`, such as `MyApp.DNSCluster`. */
 export const isOwnDnsCluster = (module: string): boolean => module.endsWith(`.${dnsCluster}`);
 
-/** With the options that a later configuration file merges into the topology. */
+/** Returns the site with the options that later config files merge into its topology. */
 export function withMergedOptions(site: DiscoverySite, config: readonly ConfigEntry[]): DiscoverySite {
   const name = site.topology?.isOfLibcluster ? site.topology.name : undefined;
   const own = config.filter(({ app, keys, environment = 'prod' }) => app === application && keys[1] === name && environment === 'prod');
@@ -159,7 +159,7 @@ function dnsClusterSites(file: FileFacts): readonly DiscoverySite[] {
     const [basename, name] = first?.kind === 'tuple' ? first.items : [undefined, first];
     const written = name ? writtenOf(name) : [{}];
     const isUnknown = (part: string | Reference): boolean => typeof part !== 'string' && !part.variable && !part.setting;
-    // Phoenix generates this setting, and projects read it through helpers of their own.
+    // Phoenix generates the `:dns_cluster_query` setting. Projects often read it through their own helpers, so match it by name.
     const isPhoenix = written.some(isUnknown) && /dns_cluster_query/i.test(sourceOf(file, start.options.range));
     const value: Written = isPhoenix ? [{ setting: ['', 'dns_cluster_query'] }] : written;
     return {
@@ -176,7 +176,7 @@ function dnsClusterSites(file: FileFacts): readonly DiscoverySite[] {
   });
 }
 
-/** `config :flame, :backend, Backend`, or `backend: Backend` of a pool. */
+/** Finds uses of FLAME's Fly backend: `config :flame, :backend, …` or a pool's `backend:` option. */
 function flameSites(file: FileFacts): readonly DiscoverySite[] {
   if (!file.text.includes('FlyBackend') || !/^(?:production|setting)$/.test(roleOf(file.path))) return [];
   return collect(file.exprs, (e) => {

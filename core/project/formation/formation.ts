@@ -1,4 +1,4 @@
-/** Works out how the nodes of a project meet. */
+/** Analyses cluster formation: how the project's nodes are named, discover each other and connect. */
 
 import { type FileFacts, groupBy, onceFor } from '../../elixir/facts';
 import { apart } from '../../elixir/step-budget';
@@ -27,7 +27,7 @@ import { testRaftMembers } from './raft-members';
 
 const tests: readonly Test[] = [testNames, testNetwork, testCookies, testKubernetes, testChannel, testEnabled, testRaftMembers];
 
-/** With the nodes that it holds for. */
+/** A problem or manual check, with the nodes that it applies to. */
 export type Found<Item> = Item & { readonly nodes: readonly [Node, ...Node[]] };
 
 interface Analysis {
@@ -73,13 +73,13 @@ export const formationOf = onceFor((project: ProjectFacts): Formation => {
   };
 });
 
-/** The contradictions that a rule reports. `file` may have a newer text than the project was read with. */
+/** Returns a rule's problems in `file`, or in non-Elixir files if `file` is omitted. `file` may be newer than the project's copy. */
 export function problemsOf(project: ProjectFacts, rule: string, file?: FileFacts): readonly Found<Problem>[] {
   const { problems } = file && project.textOf(file.path) !== file.text ? analysisWith(file, project) : analysisOf(project);
   return problems.filter(({ id, place }) => rules[id] === rule && (file ? place.path === file.path : !isElixir(place.path)));
 }
 
-/** Each release in each environment, as it starts. */
+/** Returns the startup configuration of each release in each environment. */
 export const nodesOf = (project: ProjectFacts): readonly Node[] => analysisOf(project).nodes;
 
 const sitesOf = ({ code }: ProjectFacts): readonly DiscoverySite[] => code.gather([siteWords], discoverySitesIn);
@@ -101,7 +101,7 @@ const samplesOf = (project: ProjectFacts): readonly Node[] =>
       .map((launch) => nodeOf(project, launch, sites));
   });
 
-/** Those that something reads, each with its merged options and the condition under which libcluster starts it. */
+/** Drops discovery sites that nothing reads. Adds to each topology its merged options and the condition under which libcluster starts. */
 function runningSites(project: ProjectFacts, all: readonly DiscoverySite[]): readonly DiscoverySite[] {
   const starts = all.some(({ topology }) => topology) ? project.code.gather([supervisor], startConditionsIn) : [];
   const condition = starts.every((start) => start.condition) ? starts[0]?.condition : undefined;
@@ -147,7 +147,7 @@ function analyse(project: ProjectFacts, all: readonly DiscoverySite[]): Analysis
   return { nodes, problems: items.filter((each) => 'others' in each), doubts: items.filter((each) => 'confirm' in each) };
 }
 
-/** One finding may hold for several nodes. Its fix edits the file of each, and a file that they share once. */
+/** Merges the fixes of a problem that affects several nodes, so that a file they share is edited only once. */
 function joinedFix({ fix }: Problem, other: Problem): Pick<Problem, 'fix'> {
   if (!fix || !other.fix) return {};
   const added = other.fix.edits.filter(({ path }) => !fix.edits.some((edit) => edit.path === path));
@@ -166,7 +166,7 @@ function runsOn(project: ProjectFacts, { container }: Node, nodes: readonly Node
   );
 }
 
-/** Findings stand in Elixir files and manifests of the project. One that belongs elsewhere moves to where discovery is configured. */
+/** Findings can only be reported in Elixir files and manifests, so moves any other problem to the discovery configuration. */
 function anchored(problem: Problem, { node }: Subject): Problem {
   const { path } = problem.place;
   const site = node.dialers[0]?.site;
@@ -176,7 +176,7 @@ function anchored(problem: Problem, { node }: Subject): Problem {
 
 function* testEnabled({ node, project }: Subject): Iterable<Doubt> {
   if (runsAlone(project) || node.dialers.some(({ enabled }) => enabled.value)) return;
-  // Of several topologies that conditions choose from, one probably runs.
+  // If conditions choose among several topologies, assume that one of them runs.
   if (node.dialers.filter(({ site }) => site.isConditional).length > 1) return;
   for (const { site, enabled } of node.dialers) {
     const state =

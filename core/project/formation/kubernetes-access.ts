@@ -1,4 +1,4 @@
-/** Whether roles let discovery ask the Kubernetes API, and network policies let the nodes connect. */
+/** Checks that RBAC roles let discovery query the Kubernetes API, and that network policies let the nodes connect. */
 
 import { at, countOf, type Data, isTemplated, itemsAt, textAt, textsAt } from '../platforms/documents';
 import { kindOfResource, nameOfResource, namespaceOf, ofKind } from '../platforms/kubernetes';

@@ -1,4 +1,4 @@
-/** Whether Kubernetes gives discovery the pods that it asks for: Services, selectors, namespaces, roles and network policies. */
+/** Checks that discovery can find its pods in Kubernetes: Services, selectors, namespaces, roles and network policies. */
 import { at, type Data, entriesAt, isTemplated, itemsAt, textAt, textsAt } from '../platforms/documents';
 import { nameOfResource, namespaceOf, ofKind, podTemplateOf } from '../platforms/kubernetes';
 import { literalOf } from '../platforms/values';
@@ -9,7 +9,7 @@ import { lookupMode, matches, namePlace, type Selector, selectorOf } from './kub
 import type { Dialer } from './node';
 import { type Doubt, isOn, type Problem, placeOf, related, type Subject, seeksOwnName, wordOf } from './problem';
 
-/** Only `key=value` terms, and none about labels that Kubernetes or a tool adds. */
+/** Parses a label selector of `key=value` terms. Returns undefined for other syntax, or for labels that Kubernetes or a tool adds. */
 function parseSelector({ query }: Dialer): Selector | undefined {
   const terms = (query && literalOf(query))?.split(',').map((term) => /^([\w./-]+) ?==? ?([\w.-]+)$/.exec(term.trim()));
   const isPlain = terms?.every((term) => term && !/kubernetes\.io\/(?!name|component|part-of)|hash|^apps\./.test(term[1] ?? ''));
@@ -35,7 +35,7 @@ function serviceNamed(pod: Pod, dialer: Dialer): { readonly name: string; readon
   return { name, namespace: option ? (literalOf(option) ?? '$') : namespace };
 }
 
-/** Whether discovery gets these pods, and no others. */
+/** Whether discovery selects this workload's pods and no others. */
 export function selectsOwnPods(pod: Pod, dialer: Dialer): boolean {
   const onlyOwn = (test: (labels: Data | undefined) => boolean | undefined): boolean =>
     test(pod.labels) === true && podLabelsIn(pod).filter((each) => test(each) !== false).length === 1;
@@ -56,7 +56,7 @@ export function* testKubernetes(subject: Subject): Iterable<Problem | Doubt> {
         : pod && mechanism.startsWith('dns')
           ? [...service(subject, pod, dialer)]
           : [];
-    // A patch, or a value at install time, may change what is wrong here.
+    // An unparsed patch or an install-time value could fix the problem. Unless it is proven, downgrade it to a manual check.
     const isProven = isOn(dialer) && node.container?.isSure && (!pod?.bundle.unread || pod.bundle.isChart);
     for (const each of found) {
       if ('confirm' in each || isProven) yield each;
@@ -77,7 +77,7 @@ const endpoints = (what: string): Doubt['confirm'] => ({
   expect: 'It lists the address of every pod.',
 });
 
-/** The sentence that tells which labels select the pods. */
+/** Returns advice on which labels the selector should use. */
 function selectorAdvice({ workload, labels }: Pod): string {
   const own = selectorOf(at(workload, 'spec', 'selector', 'matchLabels') ?? labels)
     .map((pair) => pair.join('='))

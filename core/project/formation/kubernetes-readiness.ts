@@ -1,4 +1,4 @@
-/** Whether pods become ready only with peers, while discovery finds only pods that are ready. */
+/** Detects a readiness deadlock: pods need peers to become ready, but discovery finds only ready pods. */
 import type { Place } from '../../text/positions';
 import { at, type Data, isTemplated, textAt, textsAt } from '../platforms/documents';
 import { kindOfResource, nameOfResource } from '../platforms/kubernetes';
@@ -10,7 +10,7 @@ import { hasSeveral, isOn, type Problem, related, type Subject } from './problem
 const publish = 'publishNotReadyAddresses';
 const policy = 'podManagementPolicy';
 
-/** The place that keeps a pod from becoming ready while it is alone. */
+/** Returns the location of the probe or code that keeps a pod unready until it has peers. */
 function waitOf({ project, node }: Subject, { container }: Pod): Place | undefined {
   const probes = ['readinessProbe', 'startupProbe'].flatMap((name) => at(container, name) ?? []);
   for (const probe of probes) {
@@ -20,16 +20,16 @@ function waitOf({ project, node }: Subject, { container }: Pod): Place | undefin
     const test = path === undefined || isTemplated(path) ? undefined : peerTestAt(project, path);
     if (test) return test;
   }
-  // A command such as `bin/app pid` succeeds while the application starts.
+  // A wait during boot does not block `exec` probes: `bin/app pid` succeeds while the application is still starting.
   if (!probes.some((probe) => !at(probe, 'exec'))) return undefined;
   return bootWaitOf(project, (node.container?.volumes.length ?? 0) > 0);
 }
 
-/** `service` is the one through which discovery finds the pods, and `place` where it is named. */
+/** `service` is the Service that discovery uses. `place` is the discovery option that refers to it. */
 export function readiness(subject: Subject, pod: Pod, service: Data, place: Place): readonly Problem[] {
   const { project, node, dialers } = subject;
   if (!hasSeveral(node) || dialers.length > 1 || !dialers.every(isOn)) return [];
-  /** Not where a template may set it. */
+  /** Whether the key definitely lacks the wanted value. False if a template may set it. */
   const lacks = ({ place: { path } }: Data, key: string, value: string | undefined, wanted: string): boolean =>
     value !== wanted && !isTemplated(value ?? '') && !(pod.bundle.isChart && value === undefined && project.textOf(path)?.includes(key));
   const isTolerant = textAt(service, 'metadata', 'annotations', 'service.alpha.kubernetes.io/tolerate-unready-endpoints') === 'true';

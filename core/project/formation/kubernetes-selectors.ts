@@ -1,4 +1,4 @@
-/** Label selectors, and what else the checks of Kubernetes resources share. */
+/** Label selectors and other helpers shared by the Kubernetes checks. */
 import type { Place } from '../../text/positions';
 import { at, type Data, entriesAt, isTemplated, textAt } from '../platforms/documents';
 import { literalOf } from '../platforms/values';
@@ -6,7 +6,7 @@ import type { Dialer } from './node';
 
 export type Selector = readonly (readonly [key: string, value: string])[];
 
-/** Undefined where a template decides. */
+/** Whether the labels satisfy a non-empty selector. Returns undefined if that depends on a template value. */
 export function matches(selector: Selector, labels: Data | undefined): boolean | undefined {
   const results = selector.map(([key, wanted]) => {
     const value = textAt(labels, key);

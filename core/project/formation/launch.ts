@@ -1,4 +1,7 @@
-/** The variables and flags that a release starts with: from the image, the platform, start scripts, `env.sh` and `vm.args`, in that order. */
+/**
+ * Computes the environment variables and VM flags that a release starts with. Applies the image, the platform, start scripts, `env.sh` and
+ * `vm.args`, in that order.
+ */
 
 import { directoryOf } from '../../text/paths';
 import type { Place } from '../../text/positions';
@@ -21,48 +24,48 @@ export interface Launch {
   readonly release: Release | undefined;
   readonly container: OwnContainer | undefined;
   readonly image: TextFile | undefined;
-  /** Its `env.sh.eex`. */
+  /** The release's `env.sh.eex`. */
   readonly script: TextFile | undefined;
-  /** The `env.sh.eex` that the image leaves out. */
+  /** An `env.sh.eex` that has no effect, because the Dockerfile does not copy it before `mix release`. */
   readonly ignoredScript: TextFile | undefined;
-  /** All templates that the image leaves out. */
+  /** The `env.sh` and `vm.args` templates that the Dockerfile does not copy. */
   readonly ignoredTemplates: readonly TextFile[];
-  /** Where Mix starts the application in production, without a name on its command line. */
+  /** The location of a production command that starts the application with Mix and no node name. */
   readonly mixStart: Place | undefined;
-  /** The files show every variable of the container. */
+  /** Whether all of the container's environment variables are known from the files. */
   readonly isComplete: boolean;
-  /** For `bin/app start`. */
+  /** The variables and flags of `bin/app start`. */
   readonly start: Command;
-  /** For `bin/app rpc`. */
+  /** The variables and flags of `bin/app rpc`. */
   readonly rpc: Command;
 }
 
 export interface Command {
-  /** Undefined if no file sets it. */
+  /** Returns a variable's assignment, or undefined if no file sets it. */
   variable(name: string): Variable | undefined;
-  /** As the VM sees it. */
+  /** Returns the value of a variable as the VM sees it, with placeholders for unknown parts. */
   lookUp(name: string): Text;
   /** A flag of the VM, such as `-proto_dist` or `-kernel net_ticktime`. */
   flag(name: string): Flag | undefined;
-  /** What may set a flag that is not found. */
+  /** Returns an unanalysed source that might set the flag, for when `flag` finds nothing. */
   unreadFlag(name: string): Unread | undefined;
   readonly argumentsFile: TextFile | undefined;
-  /** A script that is loaded and not followed. It may override any variable. */
+  /** A sourced script that was not analysed, and so may override any variable. */
   readonly loaded: Unread | undefined;
 }
 
 export interface Flag extends Variable {
-  /** The variable that holds it; absent in `vm.args`. */
+  /** The environment variable that contains the flag, such as `ERL_AFLAGS`. Absent for a flag from `vm.args`. */
   readonly holder?: string;
 }
 
 const flagVariables = ['ERL_AFLAGS', 'ELIXIR_ERL_OPTIONS', commandFlags, 'ERL_FLAGS', 'ERL_ZFLAGS'];
 
-/** The system, the platform or the release script sets these without a word in the files. Only ECS sets the second kind. */
+/** Matches variables that the OS, the platform or the release script sets, without any project file declaring them. */
 const ambient = /^(?:HOME|PATH|PWD|USER|LANG|RELEASE_(?:ROOT|PROG)|REL_VSN_DIR|(?:KUBERNETES|AWS)_\w+)$|_SERVICE_|_PORT/;
 const ofEcs = /^ECS_|^AWS_EXECUTION_ENV$/;
 
-/** With `ofSamples`, those of the files that are samples by their path. */
+/** Returns a launch for each container and release. With `ofSamples`, uses the deployment files whose path marks them as examples. */
 export function launchesOf(project: ProjectFacts, ofSamples = false): readonly Launch[] {
   const { deploymentFiles, releases, apps, root } = project;
   const folder = root.slice(root.lastIndexOf('/') + 1);
@@ -103,7 +106,7 @@ function imageOf(files: readonly TextFile[], container: OwnContainer | undefined
   return named ?? building.find(({ path }) => /prod/i.test(path)) ?? building[0] ?? own.find(({ path }) => path === 'Dockerfile');
 }
 
-/** The places where a word stands outside of comments, and is not just read as a variable. */
+/** Returns a cached search for the first mention of a word in each file, ignoring comments and plain reads such as `$WORD`. */
 function mentionsIn(files: readonly TextFile[]): (word: string) => readonly Place[] {
   const known = new Map<string, readonly Place[]>();
   return (word) => {
@@ -127,13 +130,13 @@ function launchOf(
   isImageKnown: boolean,
 ): Launch {
   const directoryFor = (each: Release | undefined): string => resolvePath('', each?.templates ?? 'rel');
-  // `mix release` reads only the templates; a plain `vm.args` is Distillery's.
+  // `mix release` reads only `.eex` templates. A plain `vm.args` needs Distillery, or a Dockerfile that mentions it.
   const isPlainRead = dependencies.has('distillery') || !image?.facts.release || /vm\.args|env\.sh/.test(image.text);
   const template = (name: string): TextFile | undefined =>
     [`${name}.eex`, ...(isPlainRead ? [name] : [])].flatMap((file) =>
       files.filter(({ path }) => path === `${directoryFor(release)}/${file}`),
     )[0];
-  // Outside of an umbrella, `apps` may hold the whole project.
+  // In a non-umbrella project, a copied `apps` directory may contain the whole project, including `rel/`.
   const isCopied = !image?.facts.withoutRel || (!umbrella && /\bapps\b/.test(image.text)) || !directoryFor(release).startsWith('rel');
   const ofImage = (image?.facts.commands ?? []).map((each) => ({ ...each, place: { path: image?.path ?? '', range: each.range } }));
   const own = container?.entrypoint && { words: container.entrypoint.words, place: container.entrypoint.data.place };
@@ -150,7 +153,7 @@ function launchOf(
   const script = readsTemplates ? template('env.sh') : undefined;
   const templates = new Set([undefined, ...releases].map(directoryFor));
 
-  /** Without `MIX_ENV`, a start with Mix is taken for development if anything else may be production. */
+  /** Whether a Mix start command is the production one. Without `MIX_ENV`, assumes development if another setup may be production. */
   function isMixForProduction(): boolean {
     const inCommand = /\bMIX_ENV=["']?(\w+)/.exec(
       [...executed.flatMap(({ words }) => words), ...wrappers.map(({ text }) => text)].join(' '),
@@ -164,7 +167,7 @@ function launchOf(
     return !hasRelease && !isForCompose;
   }
 
-  /** A file that was not followed and names the word. */
+  /** Finds a mention of the variable or flag in a file or command that was not evaluated, and so might set it. */
   function stray(word: string): Unread | undefined {
     const command = container?.command;
     if (command && /^RELEASE_/.test(word) && command.words.some((each) => each.includes(`${word}=`)))
@@ -218,7 +221,7 @@ function launchOf(
     }
     for (const [key, variable] of container?.variables ?? []) variables.set(key, variable);
     let shell: Shell = { variables };
-    // `docker exec` and its like run neither the entry point nor the command.
+    // `rpc` is run through `docker exec` or similar, which skips the entry point and the command.
     if (name === 'start') {
       for (const { words, place } of executed) for (const line of scriptsIn(words)) shell = runShell(line, () => place, shell, around);
       shell = wrappers.reduce(run, shell);
@@ -227,7 +230,7 @@ function launchOf(
       const command = { value: [name], place: { path: script.path, range: { start: 0, end: 0 } } };
       shell = run({ ...shell, variables: new Map(shell.variables).set('RELEASE_COMMAND', command) }, script);
     }
-    // The release script reads `env.sh` itself, and exports its own variables.
+    // Unexported variables do not reach the VM, except `RELEASE_*`: the release script sources `env.sh` and exports those itself.
     const variable = (key: string): Variable | undefined => {
       const found = shell.variables.get(key);
       return found?.isLocal && !key.startsWith('RELEASE_') ? undefined : found;
@@ -281,7 +284,9 @@ function launchOf(
   };
 }
 
-/** Of `sh -c SCRIPT NAME WORD…` the script, and then the words, which it may execute. */
+/**
+ * Returns the shell scripts in a command. For `sh -c SCRIPT NAME ARG…` these are the script and then the arguments, which it may execute.
+ */
 function scriptsIn(words: readonly string[]): readonly string[] {
   const index = words.findIndex((word) => /^-[a-z]{0,5}c$/.test(word));
   return index < 0 || words.length > 200 ? [words.join(' ')] : [words[index + 1] ?? '', ...scriptsIn(words.slice(index + 3))];
@@ -291,7 +296,7 @@ function scriptsIn(words: readonly string[]): readonly string[] {
 function flagsIn(holder: string, variable: Variable | undefined, files: readonly TextFile[]): readonly (readonly [string, Flag])[] {
   if (!variable) return [];
   const value = withDefaults(variable.value);
-  // Each hole becomes one character of the private use area, so that flags can be split around it.
+  // Encode each unknown part as one private-use character, so that the flags can be parsed as a plain string.
   const isFlagList = (hole: Hole): boolean => hole.isEmpty === true || hole.variable === holder;
   const text = value
     .map((part, index) => (typeof part === 'string' ? part : isFlagList(part) ? '' : String.fromCharCode(0xe100 + index)))

@@ -1,4 +1,4 @@
-/** Starts that run Mix instead of a release. Mix reads neither `rel/` nor the `RELEASE_` variables, and gives the node no name. */
+/** Detects deployments that run Mix instead of a release. Mix ignores `rel/` and the `RELEASE_` variables, and does not name the node. */
 import type { Place } from '../../text/positions';
 import { isForTrial } from '../manifests';
 import type { TextFile } from '../text-files';
@@ -8,7 +8,7 @@ export interface StartCommand {
   readonly place: Place;
 }
 
-/** By the name of the file: the line with the command that a platform without containers runs. */
+/** Pairs of a file name pattern and the pattern of its start command, for platforms without containers. */
 const startLines: readonly (readonly [RegExp, RegExp])[] = [
   [/^Procfile$/, /^(web:[ \t]*)(\S.*)/m],
   [/^Procfile$/, /^((?!release:)[\w-]{1,50}:[ \t]*)(\S.*)/m],
@@ -29,17 +29,20 @@ export function plainStartIn(files: readonly TextFile[]): StartCommand | undefin
   return undefined;
 }
 
-/** `mix run` alone ends with its script, so it counts only as the last command. */
+/**
+ * Matches a Mix command that keeps the application running. A plain `mix run` exits after its script, so it counts only as the last
+ * command.
+ */
 const serves = /\bmix\s(?:[^\n;&|]{0,200}\s)?(?:(?:phx|phoenix)\.server\b|--no-halt\b)|\biex\s[^\n;&|]{0,200}-S\s+mix\b|\bmix\s+run\s*$/;
 
-/** A name, what may expand to one, or a release in another branch. */
+/** Matches commands that may name the node: a name flag, an args file, a shell variable among the arguments, or a release start. */
 const mayName = /\s--?s?name\b|-args_file|\b(?:elixir|iex)\s[^\n;&|]{0,200}\$|\bbin\/\S{1,100}\s+(?:start|daemon)|\bbin\/server\b/;
 
-/** Where these commands, or the `scripts` that they call, keep the application running with Mix and pass no name. */
+/** Returns the location where these commands, or the `scripts` they call, run the application with Mix and no node name. */
 export function unnamedMixStart(commands: readonly StartCommand[], scripts: readonly TextFile[]): Place | undefined {
   const lines = commands.map(({ words, place }) => ({ text: words.join(' '), at: () => place }));
   const called = scripts.map(({ path, text }) => ({
-    // Offsets stay.
+    // Blank out comments and line continuations with spaces, to preserve offsets.
     text: text.replace(/(?<=^|\s)#.*|\\\r?\n/g, (gap) => ' '.repeat(gap.length)),
     at: ({ index, 0: found }: RegExpExecArray): Place => ({ path, range: { start: index, end: index + found.length } }),
   }));

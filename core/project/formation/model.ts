@@ -1,4 +1,6 @@
-/** How the nodes of a project meet, as far as its files tell. Types only: plain data that survives JSON and never holds a cookie. */
+/**
+ * The model of how a project's nodes form a cluster, inferred from its files. It is JSON-serialisable and never contains a cookie's value.
+ */
 
 import type { Place } from '../../text/positions';
 import type { rules } from './contradictions';
@@ -6,11 +8,11 @@ import type { rules } from './contradictions';
 export interface Formation {
   /** One for each release in each production-like environment. Never empty: without deployment files the platform is unknown. */
   readonly deployments: readonly Deployment[];
-  /** Deployments of files that are samples by their path, where no other file surely describes production. No rule reads them. */
+  /** Deployments from example files, listed only if no other file definitely describes production. Rules ignore them. */
   readonly samples?: readonly Deployment[];
-  /** What the files prove wrong. `netsplit check` reports each as a finding of its `rule`. */
+  /** Misconfigurations that the files prove. `netsplit check` reports each as a finding of its `rule`. */
   readonly contradictions: readonly Contradiction[];
-  /** What may keep the nodes apart, and the files cannot prove or rule out. */
+  /** Possible obstacles to clustering that the files neither prove nor rule out, for the user to verify. */
   readonly checks: readonly Check[];
 }
 
@@ -22,24 +24,24 @@ export interface Location extends Place {
 /** `origin` and `reason` are short phrases with code in backticks, such as "`RELEASE_NODE`" and "it comes from the Secret `shop`". */
 export type Fact<Value> =
   | { readonly kind: 'known'; readonly value: Value; readonly origin: string; readonly place: Location }
-  /** No file sets it. */
+  /** No file sets the value. */
   | { readonly kind: 'default'; readonly value: Value; readonly origin: string }
-  /** `place` is the file that may hold the answer, or that refers to what does. */
+  /** `place` points to the file that may set the value, or to a reference to its source. */
   | { readonly kind: 'unknown'; readonly reason: string; readonly place?: Location };
 
 export type Platform = 'kubernetes' | 'compose' | 'fly' | 'ecs';
 
 export interface Deployment {
-  /** `prod`, or what tells this deployment from others: a Kustomize overlay, a Helm values file, a Fly app, a Compose service. */
+  /** `prod`, or a name that distinguishes this deployment: a Kustomize overlay, a Helm values file, a Fly app or a Compose service. */
   readonly environment: string;
-  /** Absent where the project does not say. */
+  /** The release name, if known. */
   readonly release?: string;
   readonly platform: Fact<Platform>;
   readonly nodeName: Fact<NodeName>;
   readonly distribution: Fact<'long' | 'short' | 'none'>;
   /** Empty if no discovery was found. */
   readonly discovery: readonly Discovery[];
-  /** What the distribution listens on and dials: `-proto_dist`. */
+  /** The IP version that distribution uses, as set by `-proto_dist`. */
   readonly addressFamily: Fact<'ipv4' | 'ipv6'>;
   readonly cookie: Fact<CookieSource>;
   /** `none` with `-start_epmd false`. */
@@ -49,13 +51,16 @@ export interface Deployment {
   readonly tickTime: Fact<number>;
   /** `min` and `max` differ with an autoscaler. Fly gives only a lower bound: then `max` is absent. */
   readonly replicas: Fact<{ readonly min: number; readonly max?: number }>;
-  /** The deployment files of the project that describe no deployment or sample of the model. */
+  /** The project's deployment files that contributed to no deployment or sample. */
   readonly leftOut?: readonly LeftOut[];
 }
 
 export interface LeftOut {
   readonly path: string;
-  /** `name`: for development, tests or a sample. `unmatched`: no container was taken as this project's. `format`: it is not parsed. */
+  /**
+   * `name`: the path suggests development, tests or an example. `unmatched`: none of its containers belongs to this project. `format`: the
+   * format is not supported.
+   */
   readonly reason: 'name' | 'unmatched' | 'unreadable' | 'format';
 }
 
@@ -64,7 +69,10 @@ export interface Bounds {
   readonly max: number;
 }
 
-/** What is known only at run time is in angle brackets or stands as a variable: `shop@<pod IP>`, `shop-${BUILD}@<hostname>`. */
+/**
+ * A node name for display. Parts known only at run time appear in angle brackets or as variables: `shop@<pod IP>`,
+ * `shop-${BUILD}@<hostname>`.
+ */
 export interface NodeName {
   readonly text: string;
   /** The part before the `@`. It is literal if it has no `<` and no `$`. */
@@ -79,25 +87,25 @@ export type HostKind = 'ipv4' | 'ipv6' | 'address' | 'loopback' | 'hostname' | '
 /** `build`: `mix release` generates one, so two builds differ. `literal`: it is written in a file. `variable`: from the environment. */
 export type CookieSource = 'build' | 'literal' | 'secret' | 'variable';
 
-/** How a strategy finds its peers. `runners` are nodes that this one starts. */
+/** How a strategy finds its peers. `runners` means that the node starts them itself, as FLAME does. */
 export type Mechanism = 'dns' | 'dns-srv' | 'kubernetes-api' | 'multicast' | 'hosts' | 'runners' | 'other';
 
 export interface Discovery {
   /** The package, such as `libcluster` or `dns_cluster`. */
   readonly library: string;
-  /** Its module. */
+  /** The strategy's module name. */
   readonly strategy: string;
   readonly mechanism: Mechanism;
   readonly place: Location;
-  /** `unknown` where a variable that no file sets switches it on. */
+  /** `unknown` if discovery depends on a condition or on a variable that no file sets. */
   readonly enabled: Fact<boolean>;
-  /** The DNS name, Service or label selector that it looks up; absent if the mechanism has none. */
+  /** The DNS name, Service or label selector that the strategy looks up. Absent if the mechanism has none. */
   readonly query?: Fact<string>;
-  /** The name that it connects to. Of a fixed list of hosts, the first. */
+  /** The node name that the strategy connects to. For a static host list, its first entry. */
   readonly dials: Fact<NodeName>;
-  /** The nodes of a fixed list. */
+  /** The node names of a static host list. */
   readonly hosts?: readonly string[];
-  /** It disconnects the nodes that an answer leaves out. */
+  /** Whether the strategy disconnects nodes that a lookup no longer returns. */
   readonly prunes: boolean;
 }
 
@@ -105,13 +113,12 @@ export type ContradictionId = keyof typeof rules;
 
 export interface Contradiction {
   readonly id: ContradictionId;
-  /** The id of the rule that reports it. */
+  /** The id of the rule that reports this contradiction. */
   readonly rule: string;
-  /** The defect, its consequence and the remedy, with code in backticks. */
+  /** The defect, its consequence and advice, with code in backticks. */
   readonly message: string;
-  /** Where the finding is. */
   readonly place: Location;
-  /** The other side, each with a sentence. Empty where a setting contradicts a default. */
+  /** The locations that conflict with `place`, each with an explanation. Empty if the conflict is with a default. */
   readonly others: readonly (Location & { readonly message: string })[];
   /** Indexes into `Formation.deployments`. */
   readonly deployments: readonly number[];
@@ -149,7 +156,7 @@ export interface Check {
 /** One line of a deployment for display. */
 export interface Row {
   readonly label: string;
-  /** With code in backticks; `unknown` where it is. */
+  /** The display text, with code in backticks, or the word `unknown`. */
   readonly value: string;
   readonly kind: Fact<unknown>['kind'];
   /** Where the value comes from, or why it is unknown. */

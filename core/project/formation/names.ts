@@ -1,4 +1,4 @@
-/** Whether the name of a node is valid, and is the one that discovery connects to. */
+/** Checks that a node's name is valid and matches the name that discovery connects to. */
 
 import { textOf, variableReadBy } from '../../analysis/values/evaluation/value';
 import type { Place } from '../../text/positions';
@@ -41,7 +41,9 @@ export function* testNames(subject: Subject): Iterable<Problem | Doubt> {
   yield* doubts(subject);
 }
 
-/** A topology that a condition in the code selects is meant to run somewhere. */
+/**
+ * Whether the discovery is on, or is a topology that no environment variable switches. Even a conditional one is presumably used somewhere.
+ */
 const isMeant = (dialer: Dialer): boolean => isOn(dialer) || (dialer.site.topology !== undefined && !dialer.site.isSwitched);
 
 /** The basename that discovery looks for, or else the name of the release. */
@@ -55,7 +57,7 @@ function needsLongNames(dialer: Dialer): boolean {
   const { site, finder, basename } = dialer;
   if (site.isCustom) return false;
   if (finder.mechanism === 'hosts') return hostsOf(dialer).some((host) => host.includes('.') && hostKindOf([host]) !== 'loopback');
-  // Whoever sets the basename at run time sets the node's name as well.
+  // If the basename is supplied at run time, assume that the node name is too.
   return (
     (finder.byAddress || finder.isForKubernetes) === true &&
     (!finder.basename || (basename !== undefined && literalOf(withDefaults(basename)) !== undefined && show(withDefaults(basename)) !== ''))
@@ -66,9 +68,9 @@ function wrongMode(subject: Subject, dialer: Dialer): Problem | undefined {
   const { node, peers } = subject;
   const { distribution, image, ignoredScript, container, script } = node;
   const isRelease = !node.mixStart && (image?.facts.release !== undefined || (container?.isSure === true && script !== undefined));
-  // A worker that runs the same image may be meant to stay alone.
+  // If a peer has long names, this node may be a worker that deliberately stays out of the cluster.
   if (!isRelease || !isMeant(dialer) || peers.some((peer) => peer.distribution.value === 'long')) return undefined;
-  // What a Compose file sets does not hold in Kubernetes.
+  // A `RELEASE_DISTRIBUTION` in a Compose file is irrelevant to a Kubernetes strategy.
   if (dialer.finder.isForKubernetes && container?.platform === 'compose' && container.variables.has('RELEASE_DISTRIBUTION'))
     return undefined;
   const place = placeOf(dialer.site);
@@ -115,7 +117,7 @@ function wrongMode(subject: Subject, dialer: Dialer): Problem | undefined {
   };
 }
 
-/** Whether this deployment turns the discovery on, or a deployment file names the variable that does. One that is off by default is not wanted. */
+/** Whether this deployment enables the discovery, or a deployment file mentions the variable that does. */
 function isWanted({ node: { start }, project }: Subject, dialer: Dialer): boolean {
   const { condition, topology, hosts } = dialer.site;
   if (dialer.enabled.value === false || hosts?.nodes.length === 0) return false;
@@ -132,11 +134,11 @@ function isWanted({ node: { start }, project }: Subject, dialer: Dialer): boolea
   return turnsOn(fallback) || project.deploymentFiles.some(isNamed);
 }
 
-/** Discovery on a node without distribution, where that is no finding: the files do not show that a cluster of releases is wanted. */
+/** Returns a manual check for discovery on a node without distribution, in cases where the files do not prove that a cluster is wanted. */
 function notDistributed(subject: Subject): readonly Doubt[] {
   const { node, peers, configured } = subject;
   const { distribution, container, mixStart } = node;
-  // A worker may be meant to stay alone, beside nodes that have names.
+  // If a peer is explicitly distributed, this node may be a worker that deliberately stays out of the cluster.
   const isBesideNamed = peers.some((peer) => peer.distribution.place && /^(?:long|short)$/.test(peer.distribution.value ?? ''));
   const setsIt = ({ path, text }: TextFile) =>
     path !== distribution.place?.path && !isForTrial(path) && text.includes('RELEASE_DISTRIBUTION');
@@ -164,7 +166,7 @@ function notDistributed(subject: Subject): readonly Doubt[] {
   ];
 }
 
-/** The place that stands for a default of `mix release`. */
+/** Returns a related location for the default node name: the release's declaration, or else its build step or container. */
 function byDefault(subject: Subject): Problem['others'] {
   const { image, container, release } = subject.node;
   const mix = { path: 'mix.exs' };
@@ -173,10 +175,13 @@ function byDefault(subject: Subject): Problem['others'] {
   return related(declared ?? built ?? container?.place, 'By default a release has a short name: its own, at the hostname.');
 }
 
-/** Erlang allows letters, digits, `_` and `-` before the `@`. Other signs than these may be the syntax of a template. */
+/**
+ * Erlang allows only letters, digits, `_` and `-` before the `@`. Other invalid characters are not matched, because they may be template
+ * syntax.
+ */
 const forbidden = /[./: +=,]/;
 
-/** A text with the signs that a part of a name surely has. */
+/** Returns characters that this part of a name is known to contain, such as `:` for an IPv6 address. */
 const sampleOf = (part: string | Hole): string =>
   typeof part === 'string'
     ? part
@@ -273,7 +278,7 @@ function wrongHost(subject: Subject, name: Name, dialer: Dialer): Problem | unde
 const withoutDot = (host: string): string =>
   `Long node name without a dot: Erlang rejects the host \`${host}\`, so nodes never connect. Use an address, a name with a dot, or short names.`;
 
-/** Such a node boots, and can connect to one whose host has a dot. No node can connect to it. */
+/** Reports a long node name whose host has no dot. The node boots and can connect to dotted hosts, but no node can connect to it. */
 function hostWithoutDot(subject: Subject): readonly Problem[] {
   const { node, peers, configured, dialers } = subject;
   const { container } = node;
@@ -283,7 +288,7 @@ function hostWithoutDot(subject: Subject): readonly Problem[] {
   );
   const isSeveral = alike.length > 1 || hasSeveral(node);
   const active = dialers.filter((dialer) => isOn(dialer) && !dialer.site.isCustom);
-  // Whichever discovery a condition selects, it cannot connect two such nodes.
+  // With several such nodes it does not matter which discovery is enabled: none can connect them.
   const isProven =
     active.length > 0
       ? isSeveral || cluster.length === 1
@@ -300,7 +305,7 @@ function hostWithoutDot(subject: Subject): readonly Problem[] {
   ];
 }
 
-/** Names that no other node can connect to, whatever finds them. */
+/** Reports node names that peers cannot connect to: a long name without a dot, or the same name on every replica. */
 function unreachableName(subject: Subject, name: Name): readonly Problem[] {
   const { node, dialers } = subject;
   const { place } = node.name;
@@ -342,10 +347,10 @@ function wrongBasename(subject: Subject, name: Name, dialer: Dialer): Problem | 
   }
   const option = site.options[finder.basename ?? ''];
   const wanted = show(basename);
-  // Whoever sets the variable that switches discovery on may set the name as well.
+  // If a variable enables the discovery and no file names the node, assume that the operator sets both.
   if (!option || !isComparable(basename) || wanted === '' || (!isMeant(dialer) && !node.name.place)) return undefined;
   const isOwnGroup = node.isNameCertain && literalOf(basename) !== undefined && findsOwnNodes(node, dialer);
-  // Beside a discovery that finds this application's nodes, this one is for another application.
+  // If another discovery already finds this application's nodes, assume that this one targets a different application.
   if (!isOwnGroup && subject.dialers.some((other) => other.query && isOn(other) && seeksOwnName(node, other))) return undefined;
   const differs = ({ name: { value } }: Node): boolean => {
     if (!value || !isComparable(value.base) || show(value.base) === wanted) return false;
@@ -364,7 +369,7 @@ function wrongBasename(subject: Subject, name: Name, dialer: Dialer): Problem | 
   };
 }
 
-/** Whether the query is for the containers of this very workload. */
+/** Whether the discovery query resolves to this workload's own containers. */
 function findsOwnNodes(node: Node, dialer: Dialer): boolean {
   const { container } = node;
   const query = dialer.query && literalOf(dialer.query);
@@ -373,7 +378,7 @@ function findsOwnNodes(node: Node, dialer: Dialer): boolean {
   return container.pod ? selectsOwnPods(container.pod, dialer) : [`${name}.internal`, `tasks.${name}`, name].includes(query);
 }
 
-/** Mnesia records the node's name in its schema on disk. */
+/** Reports a node name that changes between deploys while Mnesia's directory persists. Mnesia stores the name in its schema. */
 function changingName(subject: Subject, name: Name): readonly Problem[] {
   const { project, node } = subject;
   const entry = settingOf(project.config, 'mnesia', ['dir']);

@@ -39,11 +39,11 @@ function* addressFamily(subject: Subject): Iterable<Problem | Doubt> {
   const { name, family, container, distribution } = node;
   const host = name.value?.host ?? [];
   if (!name.place || distribution.value !== 'long' || !(hostKindOf(host) === 'ipv6' || literalOf(host) === '::1')) return;
-  // Without the platform's file, the flag may be there.
+  // Without a production manifest, a missing flag proves nothing: the platform may set it.
   const isShown = container?.isSure === true || family.place !== undefined;
   if (family.value === 'ipv4' && isShown) {
     const protocol = show(node.start.flag('-proto_dist')?.value ?? []).replace('inet_', 'inet6_');
-    // The VM ignores a flag that it gets twice, so an existing one has to change.
+    // The VM ignores a duplicated `-proto_dist`, so an existing flag must be changed, not repeated.
     const remedy = protocol ? `Change \`-proto_dist\` to \`${protocol}\`.` : `Export \`${ipv6Flag}\` in \`ERL_AFLAGS\`.`;
     yield {
       id: 'ipv6-without-proto-dist',
@@ -76,7 +76,7 @@ function* addressFamily(subject: Subject): Iterable<Problem | Doubt> {
   }
 }
 
-/** `rpc` starts a second VM on the same host, which listens too. */
+/** Reports a fixed distribution port that also applies to `bin/app rpc`, whose second VM on the same host cannot bind it. */
 function* sharedPort(subject: Subject): Iterable<Problem> {
   const { rpc, ports, release } = subject.node;
   const [min, max] = ['min', 'max'].map((bound) => rpc.flag(`-kernel inet_dist_listen_${bound}`));
@@ -118,7 +118,7 @@ function* multicast(subject: Subject, dialer: Dialer): Iterable<Problem | Doubt>
   };
 }
 
-/** The application in a name of Fly.io's private DNS, such as `shop.internal` or `fra.shop.internal`. */
+/** Extracts the app from a Fly.io private DNS name: `shop` from `shop.internal` or `fra.shop.internal`. */
 const flyAppOf = ({ query }: Dialer): string | undefined =>
   /^(?:[\w-]+\.){0,4}([a-z\d-]+)\.internal\.?$/.exec(literalOf(query ?? []) ?? '')?.[1];
 
@@ -130,7 +130,7 @@ function* otherFlyApp(subject: Subject, dialer: Dialer): Iterable<Problem> {
   if (container?.platform !== 'fly' || !container.isSure || !own || !sought || !isOn(dialer)) return;
   const mayFindOwnApp = site.hasMoreQueries || dialers.some((each) => (flyAppOf(each) ?? own) === own);
   if (mayFindOwnApp || site.isCustom || !seeksOwnName(node, dialer)) return;
-  // Two applications of one repository can form a cluster, unless each names its nodes after itself.
+  // Two Fly apps from one repository may cluster on purpose, unless `FLY_APP_NAME` gives their nodes different names.
   const isSibling = project.deploymentFiles.some(
     ({ kind, path, facts }) => kind === 'fly' && flyContainer(path, facts).names[0] === sought,
   );

@@ -1,4 +1,4 @@
-/** One release on one platform: its name, cookie, network settings and discovery, with the places that they come from. */
+/** Resolves the node name, cookie, network settings and discovery of one release on one platform, each with its source location. */
 
 import { isBeside } from '../../analysis/sources/file-role';
 import { evaluate } from '../../analysis/values/evaluation/evaluate';
@@ -30,7 +30,7 @@ import { type DiscoverySite, isOwnDnsCluster, type Written, writtenOf } from './
 import type { Command, Flag, Launch } from './launch';
 import type { Bounds, CookieSource, HostKind } from './model';
 
-/** A `Fact` before its place has a line. Without a `place` a value is a default. */
+/** A value with its origin, or the reason why it is unknown. A value without a `place` is a default. Becomes a `Fact` in the model. */
 export type Setting<Value> =
   | { readonly value: Value; readonly origin: string; readonly place?: Place | undefined }
   | { readonly value?: undefined; readonly reason: string; readonly place?: Place | undefined };
@@ -38,7 +38,7 @@ export type Setting<Value> =
 export interface Name {
   readonly base: Text;
   readonly host: Text;
-  /** The VM adds the host. */
+  /** Whether the configured name has no `@host`, so that the VM appends one. */
   readonly isHostImplied?: true;
 }
 
@@ -47,13 +47,13 @@ type NameFlag = Flag & { readonly mode: 'long' | 'short' };
 
 export interface Node extends Launch {
   readonly name: Setting<Name>;
-  /** No platform that the files do not show can override the name. */
+  /** Whether the name is final, meaning that no platform setting outside the project's files can override it. */
   readonly isNameCertain: boolean;
-  /** `isOffByDefault`: it is unknown, because the platform may override a default of `none`. */
+  /** `isOffByDefault` marks a mode that is unknown because the platform may override a default of `none`. */
   readonly distribution: Setting<'long' | 'short' | 'none'> & { readonly isOffByDefault?: true };
   readonly family: Setting<'ipv4' | 'ipv6'>;
   readonly cookie: Setting<CookieSource>;
-  /** Never leaves this folder. */
+  /** The cookie's value. It is a secret, and must not be exposed outside this folder. */
   readonly cookieText: Text;
   readonly epmdPort: Setting<number | 'none'>;
   readonly ports: Setting<Bounds | 'random'>;
@@ -61,18 +61,18 @@ export interface Node extends Launch {
   readonly dialers: readonly Dialer[];
 }
 
-/** A discovery site with the variables of one node. */
+/** A discovery site whose options are resolved with one node's environment variables. */
 export interface Dialer {
   readonly site: DiscoverySite;
   readonly finder: Finder;
   readonly enabled: Setting<boolean>;
-  /** A clause that says when it runs. */
+  /** The display text of the condition under which the discovery runs, if it has one. */
   readonly condition: string | undefined;
   option(name: string | undefined): Text | undefined;
   readonly query: Text | undefined;
-  /** Undefined where it uses the basename of its own node, or has none. */
+  /** The basename to connect to. Undefined if the strategy uses the local node's, or none is configured. */
   readonly basename: Text | undefined;
-  /** The host that it connects to, where the mechanism decides. */
+  /** The form of host that the strategy connects to, such as `<IP address>`. Undefined if the mechanism does not determine it. */
   readonly host: Hole | undefined;
 }
 
@@ -104,7 +104,7 @@ export function nodeOf(project: ProjectFacts, launch: Launch, sites: readonly Di
   };
 }
 
-/** Why a value is not known. */
+/** Returns an unknown setting that explains why the text could not be resolved. */
 export function unknownOf(text: Text, place: Place | undefined): Setting<never> {
   const holes = holesIn(text);
   const unread = holes.find((hole) => hole.unread)?.unread;
@@ -117,7 +117,7 @@ export function unknownOf(text: Text, place: Place | undefined): Setting<never> 
   return unread ?? { reason, place };
 }
 
-/** Undefined if the variable is left to its default. */
+/** Returns an environment variable's value, or undefined if it is empty or no file sets it. */
 function read(command: Command, name: string): (Partial<Variable> & { readonly value: Text }) | undefined {
   const value = withDefaults(command.lookUp(name));
   const isUnset = value.every(
@@ -152,7 +152,7 @@ const callOf = ({ code }: ProjectFacts, name: string): Place | undefined =>
 
 const ofMixRelease = 'the default of `mix release`';
 
-/** Why the defaults of `mix release` may not hold. */
+/** Returns a reason why the defaults of `mix release` may not apply, or undefined if they do. */
 function withoutMixRelease({ dependencies }: ProjectFacts, { image, start, script }: Launch): Setting<never> | undefined {
   const command = image?.facts.commands.find(({ words }) => /\b(?:mix|iex|elixir)\b/.test(words.join(' ')));
   if (image && command && !image.facts.release)
@@ -163,7 +163,10 @@ function withoutMixRelease({ dependencies }: ProjectFacts, { image, start, scrip
   return unread?.place.path.includes('vm.args') ? unread : undefined;
 }
 
-/** The VM takes the first `-sname`, or else the first `-name`. The script of `mix release` passes one of its own before `vm.args` and `ERL_FLAGS`. */
+/**
+ * Returns the user's name flag if it takes effect. The VM uses the first `-sname`, or else the first `-name`, and the release script passes
+ * its own flag before those of `vm.args` and `ERL_FLAGS`.
+ */
 function nameFlagOf(project: ProjectFacts, launch: Launch): NameFlag | undefined {
   const { start, image, script, mixStart } = launch;
   const [short, long] = [start.flag('-sname'), start.flag('-name')];
@@ -194,7 +197,7 @@ function distributionOf(project: ProjectFacts, launch: Launch, flag: NameFlag | 
   const started = setting.value === 'none' && callOf(project, 'start');
   if (started) return { reason: 'the code starts distribution itself', place: started };
   const isDefault = holesIn(launch.start.lookUp('RELEASE_DISTRIBUTION')).some((hole) => hole.fallback);
-  // A script that lets the platform choose long names is written for a platform that does.
+  // If the script only defaults to `sname` or `none`, the platform probably overrides it, so the mode is unknown.
   if (!isDefault || setting.value === 'long') return setting;
   const open = { reason: 'the platform may set `RELEASE_DISTRIBUTION`', place: given.place };
   return setting.value === 'none' ? { ...open, isOffByDefault: true } : open;
@@ -213,7 +216,7 @@ function nameOf(project: ProjectFacts, launch: Launch, distribution: Node['distr
   const [first] = whole;
   const text = whole.length === 1 && typeof first === 'object' && first.fallback && !first.unread ? first.fallback : whole;
   const { base, host } = splitAtSign(text);
-  // A hole may hold the `@`.
+  // An unknown part of the name may contain the `@`.
   if (!host && given && holesIn(base).some((hole) => !hole.isEmpty && !hole.isName)) return unknownOf(base, given.place);
   const [hostname = opaque] = start.lookUp('HOSTNAME');
   const implied: Text =
@@ -250,7 +253,7 @@ export function familyOf(command: Command): Node['family'] {
   return command.unreadFlag('-proto_dist') ?? { value: 'ipv4', origin: 'the default of Erlang' };
 }
 
-/** What each call makes the cookie of its own node; unknown in a branch, or for another node. */
+/** Returns the value that each `set_cookie` call sets. It is unknown if the call is conditional or targets another node. */
 const cookiesIn = (file: FileFacts): readonly { readonly written: Written }[] =>
   (isBeside(file.path) ? [] : callsTo(file, settingCookie)).map((call) => {
     const [cookie, node] = [...call.args].reverse();
@@ -329,7 +332,7 @@ function kernelSetting<Otherwise>(
   return start.unreadFlag(name) ?? { value: otherwise, origin: 'the default of Erlang' };
 }
 
-/** A value of the code, with the settings of the project and the variables of one node. */
+/** Resolves a symbolic value, using the project's config and one node's environment variables. */
 export function resolve(project: ProjectFacts, start: Command, written: Written, depth = 0): Text {
   return written.flatMap((part): Text => {
     if (typeof part === 'string') return [part];
@@ -345,7 +348,7 @@ export function resolve(project: ProjectFacts, start: Command, written: Written,
     const entries = project.config.filter((each) => (app === '' || each.app === app) && each.keys.at(-1) === key && isInProduction(each));
     const entry = entries.at(-1);
     if (!entry) return key === 'dns_cluster_query' ? start.lookUp('DNS_CLUSTER_QUERY') : otherwise.length > 0 ? otherwise : [opaque];
-    // `if config_env() == :prod` is a condition too.
+    // A literal that is set under a condition, other than the one selecting the Mix environment, may not apply.
     const isConditional = !isUnconditional(entry);
     if (isConditional && textOf(entry.evaluated) !== undefined) return [opaque];
     const value = resolve(project, start, writtenOf(entry.evaluated), depth + 1);
@@ -376,7 +379,7 @@ function dialerOf(project: ProjectFacts, { start }: Launch, site: DiscoverySite)
   };
 }
 
-/** With what this deployment gives the variable that the condition reads. */
+/** Describes the condition, and what this deployment sets its environment variable to. */
 function conditionText({ text, variable }: Condition, start: Command): string {
   if (!variable) return text;
   const { name, fallback, isCompared } = variable;

@@ -1,4 +1,4 @@
-/** Where the code of a node needs other nodes before it has started, or before it answers a probe with success. */
+/** Finds code that needs other nodes before the application can finish booting or pass a readiness probe. */
 
 import { type CallSite, callSiteOf, callSitesInFunction, placeOf, runsElsewhere, stepAt, stepsIn } from '../../analysis/calls/call-graph';
 import { byFunction, someWay } from '../../analysis/solver/ways';
@@ -40,7 +40,7 @@ import type { ProjectFacts } from '../project';
 
 const listsNodes = /Node\.list|erlang\.nodes/;
 
-/** Of the expression, if it is the visible nodes or their number: how many a node sees that is alone. */
+/** If the expression is the list or count of visible nodes, returns that count on an isolated node. Otherwise returns undefined. */
 function countAlone(file: FileFacts, e: Expr): number | undefined {
   if (e.kind === 'binary' && e.operator === '+' && e.right.kind === 'integer') {
     const count = countAlone(file, e.left);
@@ -51,7 +51,7 @@ function countAlone(file: FileFacts, e: Expr): number | undefined {
   return listed && Number(listed.self);
 }
 
-/** Whether a comparison asks for more nodes than one that is alone has. */
+/** Whether a comparison tests for more nodes than an isolated node sees. */
 function asksForMore(file: FileFacts, { operator, left, right }: Binary): boolean {
   const alone = /^(?:[<>]=?|[=!]==?)$/.test(operator) ? countAlone(file, left) : undefined;
   if (alone === undefined) return false;
@@ -72,14 +72,14 @@ const conditionsOf = (e: Expr): readonly Expr[] =>
 
 const isFailure = (e: Expr): boolean => /^(?:false|error|not_ready|unhealthy|service_unavailable)$/.test(atomOrTagOf(e) ?? '');
 
-/** What a verdict depends on. */
+/** The inputs of a success condition. `test` locates a check for peers in the same file. */
 interface Verdict {
   readonly test: Place | undefined;
-  /** Functions of other files. */
+  /** The called functions, to be followed into other files. */
   readonly calls: readonly string[];
 }
 
-/** Follows what must hold for success. Not `or`, whose other side may be enough, nor data that is only reported. */
+/** Collects the conditions required for success. Skips `or`, where either side may suffice, and data that is only reported. */
 function verdictOf(file: FileFacts, start: readonly Expr[]): Verdict {
   const parts = [
     ...reachedFrom(start, (e): readonly Expr[] => {
@@ -105,7 +105,7 @@ function testBehind(code: Code, verdict: Verdict): Place | undefined {
 
 const lastSegment = (path: string): string => (path.split('?')[0] ?? '').replace(/\/$/, '').replace(/^.*\//, '');
 
-/** The branches that answer with the status 503, with the paths that their own route or clause names. */
+/** Finds branches that respond with HTTP 503, along with the paths in their route or function head. */
 const refusalsIn = (file: FileFacts) =>
   collect(file.exprs, (e) => {
     if (!isAtom(e, 'service_unavailable') && !(e.kind === 'integer' && e.value === 503)) return [];
@@ -124,7 +124,7 @@ const refusalsIn = (file: FileFacts) =>
     };
   });
 
-/** `get "/ready", HealthController, :ready`, and `forward` to a plug. */
+/** Finds routes such as `get "/ready", HealthController, :ready`, and `forward` to a plug. */
 const routesIn = (file: FileFacts) =>
   collect(file.exprs, (e) => {
     const [path, module, action] = e.kind === 'call' && /^(?:get|forward)$/.test(e.name) ? e.args : [];
@@ -133,7 +133,7 @@ const routesIn = (file: FileFacts) =>
     return { path: lastSegment(text), module: module.name, name: action?.kind === 'atom' ? action.value : 'call' };
   });
 
-/** The test for other nodes that makes a request for this path fail. */
+/** Returns the location of a check for peers that makes a request to the probed path fail. */
 export function peerTestAt({ code }: ProjectFacts, probed: string): Place | undefined {
   const path = lastSegment(probed);
   const routes = code.gather([`${path}"`, /\b(?:get|forward)[ (]"\//], routesIn).filter((route) => route.path === path);
@@ -146,7 +146,7 @@ export function peerTestAt({ code }: ProjectFacts, probed: string): Place | unde
 
 const stopsStart = (e: Expr): boolean => atomOrTagOf(e) === 'stop' || /^(?:Kernel\.(?:raise|exit)|System\.halt)$/.test(calledName(e));
 
-/** Calls that do not return, or crash, while the node is alone. */
+/** Finds calls that block forever or crash while the node has no peers. */
 const waitsIn = (file: FileFacts) => {
   const forTables = callsTo(file, [waitForTables]).filter((call) => {
     const [parent] = ancestorsOf(file, call);
@@ -157,7 +157,7 @@ const waitsIn = (file: FileFacts) => {
   });
   const forNodes = functionsIn(file).flatMap((def) => {
     const again = localCallsOf(file, def).filter((call) => functionClauseOf(file, call)?.def === def);
-    // One that counts its attempts or reads a clock gives up.
+    // A retry loop that counts attempts or reads a clock is assumed to give up eventually.
     const givesUp =
       again.some(({ args }) => args.some((arg) => arg.kind !== 'variable' && arg.kind !== 'attribute')) ||
       def.clauses.some((clause) => callsIn(file, clause).some(({ name }) => /_time$|_now$/.test(name)));
@@ -178,7 +178,7 @@ const waitsIn = (file: FileFacts) => {
   });
 };
 
-/** Whether Mnesia may wait for a copy on another node, and nothing forces it to go on. */
+/** Whether Mnesia may wait for a table copy on another node, with nothing like `force_load_table` to end the wait. */
 function awaitsCopies(code: Code): boolean {
   const has = (words: RegExp): boolean => code.filesWith([/[Mm]nesia/, words]).length > 0;
   return (
@@ -186,7 +186,7 @@ function awaitsCopies(code: Code): boolean {
   );
 }
 
-/** Whether a server of HTTP is started before the child, or before a supervisor above it. */
+/** Whether an HTTP server starts before this child or one of its supervisors. */
 function followsServer({ children, code }: ProjectFacts, module: string): boolean {
   const serves = (name: string): boolean =>
     httpServers.test(name) || (code.defines(name) && stepsIn(code, name).some(({ calls }) => httpServers.test(calls)));

@@ -1,4 +1,4 @@
-/** What the tests of a formation return, and the questions that they share. */
+/** Result types and helpers shared by the cluster formation checks. */
 
 import type { Place, TextEdit } from '../../text/positions';
 import { holesIn, literalOf, show, type Text } from '../platforms/values';
@@ -6,13 +6,13 @@ import type { ProjectFacts } from '../project';
 import type { Check, ContradictionId } from './model';
 import type { Dialer, Node } from './node';
 
-/** A contradiction. Its message says what to change. */
+/** A misconfiguration that the files prove. Becomes a `Contradiction` in the model. */
 export interface Problem {
   readonly id: ContradictionId;
   readonly message: string;
   readonly place: Place;
   readonly others: readonly (Place & { readonly message: string })[];
-  /** Present only where the remedy does not depend on other nodes or environments. */
+  /** Present only if the right edit does not depend on other nodes or environments. */
   readonly fix?: { readonly title: string; readonly edits: readonly (Place & TextEdit)[] };
 }
 
@@ -23,9 +23,9 @@ export interface Subject {
   readonly node: Node;
   /** The nodes of the same environment and platform, this one included. */
   readonly peers: readonly Node[];
-  /** The discovery that is meant for this node, and not turned off. */
+  /** The discoveries that apply to this node and are not disabled. */
   readonly configured: readonly Dialer[];
-  /** Those of them that a supervisor starts, and that can work on its platform. */
+  /** The subset of `configured` that a supervisor starts and that can work on the node's platform. */
   readonly dialers: readonly Dialer[];
 }
 
@@ -57,11 +57,11 @@ export function isOneOff(container: Node['container']): boolean {
   return /\b(?:eval|migrate|seeds?|test)\b/.test(command) && !/\b(?:start|server|no-halt)\b/.test(command);
 }
 
-/** Whether two values with the same label are the same, and two with different labels are meant to differ. */
+/** Whether every unknown part has an identifying label, such as a variable name, so that texts can be compared by their display form. */
 export const isComparable = (text: Text): boolean =>
   holesIn(text).every((hole) => !hole.unread && !hole.options && (hole.variable ?? hole.isName ?? hole.changes));
 
-/** Whether one of two names was meant to be the other. */
+/** Whether two names differ only in case, in `-` versus `_`, or by a suffix such as `_web`. */
 export function isNearly(name: string, wanted: string): boolean {
   const [short = '', long = ''] = [name, wanted].map((each) => each.toLowerCase().replaceAll('-', '_')).sort((a, b) => a.length - b.length);
   return short === long || long.startsWith(`${short}_`);
@@ -73,7 +73,7 @@ export function seeksOwnName({ name }: Node, { basename, finder }: Dialer): bool
   return name.value !== undefined && isComparable(basename) && show(name.value.base) === show(basename);
 }
 
-/** A command that runs in the container or on the machine of a node. */
+/** Wraps a shell command so that it runs in the node's container, for example with `kubectl exec`. */
 export function onNode({ container }: Node, command: string): string {
   const name = container?.names.find((each) => /^[\w.-]+$/.test(each)) ?? 'NAME';
   if (container?.platform === 'kubernetes') return `kubectl exec POD -- ${command}`;
@@ -81,11 +81,11 @@ export function onNode({ container }: Node, command: string): string {
   return container?.platform === 'fly' ? `fly ssh console -C "${command.replaceAll('"', '\\"')}"` : command;
 }
 
-/** Evaluates Elixir on a running node. */
+/** Returns a shell command that prints the value of an Elixir expression on the running node. */
 export const rpcOn = (node: Node, code: string): string =>
   onNode(node, `${node.container?.platform === 'fly' ? '/app/' : ''}bin/${node.release?.name ?? 'APP'} rpc 'IO.inspect(${code})'`);
 
-/** A literal that is safe in a shell command, else the placeholder. */
+/** Returns the text if it is a literal that needs no shell quoting, and the placeholder otherwise. */
 export function wordOf(text: Text | undefined, placeholder: string): string {
   const literal = text && literalOf(text);
   return literal !== undefined && /^\w[\w.,=/-]*$/.test(literal) ? literal : placeholder;

@@ -1,4 +1,4 @@
-/** Whether the fixed members of a Raft cluster have names that discovery can find. */
+/** Checks that the statically listed members of a Raft cluster have names that discovery can find. */
 
 import { textOf } from '../../analysis/values/evaluation/value';
 import { membership } from '../../libraries/ra';

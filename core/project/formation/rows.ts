@@ -17,10 +17,9 @@ const cookies: Readonly<Record<CookieSource, string>> = {
   variable: 'from the environment',
 };
 
-/** With code in backticks: "`shop` in prod". */
+/** Returns a Markdown title such as "`shop` in prod". */
 export const titleOf = ({ release, environment }: Deployment): string => (release ? `\`${release}\` in ${environment}` : environment);
 
-/** The deployments, then the samples. */
 export const shownDeployments = ({ deployments, samples = [] }: Formation): readonly Deployment[] => [...deployments, ...samples];
 
 export function rowsOf(deployment: Deployment): readonly Row[] {
@@ -83,7 +82,7 @@ function rowOf<Value>(label: string, fact: Fact<Value>, show: (value: Value) => 
 
 const span = (min: number, max: number): string => (min === max ? String(min) : `${min} to ${max}`);
 
-/** A list that a comprehension makes repeats one pattern, and may be long. */
+/** Lists up to five distinct names. A list built by a comprehension may be long and repeat one pattern. */
 function namesText(names: readonly string[]): string {
   const shown = [...new Set(names)].slice(0, 5).map((name) => `\`${name}\``);
   return shown.join(', ') + (names.length > shown.length ? ` (${names.length} nodes in all)` : '');

@@ -1,4 +1,4 @@
-/** Compose files → the containers of their services. */
+/** Reads the services of Docker Compose files as containers. */
 import { directoryOf } from '../../text/paths';
 import type { Place } from '../../text/positions';
 import { at, countOf, type Data, documentsOf, entriesAt, isTemplated, itemsAt, merged, textAt, textsAt } from './documents';
@@ -10,7 +10,9 @@ export const isCompose = (root: Data): boolean => at(root, 'services') !== undef
 export const replicaCountsOf = (service: Data): readonly Data[] =>
   [at(service, 'deploy', 'replicas'), at(service, 'scale')].flatMap((each) => each ?? []);
 
-/** `folder` is the name of the project's directory. A file such as `compose.prod.yaml` is laid over the `compose.yaml` beside it. */
+/**
+ * `folder` is the name of the project directory. An override file such as `compose.prod.yaml` is merged onto the `compose.yaml` beside it.
+ */
 export function composeContainers(files: Files, folder: string): readonly Container[] {
   const roots = new Map<string, Data>();
   for (const [path, text] of files) {

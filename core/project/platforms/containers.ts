@@ -1,4 +1,4 @@
-/** The deployment files of a project → the containers that run it, on every platform. */
+/** Finds the containers that run the project, in the deployment files of all supported platforms. */
 import { groupBy } from '../../elixir/facts';
 import { directoryOf } from '../../text/paths';
 import { isForTrial } from '../manifests';
@@ -12,18 +12,18 @@ import { kustomizeBundles } from './kustomize';
 import { type Container, type Files, isCalled, ownContainers, runsElixir } from './workload';
 
 export interface OwnContainer extends Container {
-  /** It surely runs this project, in production. */
+  /** Whether the container definitely runs this project in production. */
   readonly isSure: boolean;
-  /** Files that were understood, so that what they set is either in `variables` or for another container. */
+  /** The paths of fully parsed files. Any variable that they set is either in `variables` or meant for another container. */
   readonly understood: ReadonlySet<string>;
 }
 
-/** More are not told apart. */
+/** Containers beyond this number are ignored. */
 const containerLimit = 100;
 
 const isSample = (path: string): boolean => /(?:^|[/._-])(?:examples?|samples?)(?:[/._-]|$)/i.test(path);
 
-/** The containers of the files that are samples by their path. Each folder of manifests is a deployment of its own. */
+/** Returns the containers in files whose path marks them as examples. Each chart or folder counts as a separate deployment. */
 export function samplesIn(texts: readonly TextFile[], names: readonly string[], folder: string): readonly OwnContainer[] {
   const samples = texts.filter(({ path }) => isSample(path));
   const images = texts.filter(({ kind, path }) => kind === 'image' && !isSample(path));
@@ -38,7 +38,7 @@ export function samplesIn(texts: readonly TextFile[], names: readonly string[], 
 
 const filesOf = (some: readonly TextFile[]): Files => new Map(some.map(({ path, text }) => [path, text]));
 
-/** `names` are those of the project's applications and releases, and `folder` that of its directory. */
+/** `names` lists the project's applications and releases. `folder` is the name of its directory. */
 export function containersIn(
   texts: readonly TextFile[],
   names: readonly string[],

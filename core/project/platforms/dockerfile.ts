@@ -1,24 +1,23 @@
-/** Dockerfiles → variables, base images and start commands. */
+/** Reads variables, base images and start commands from Dockerfiles. */
 import { Arg, DockerfileParser, Env, From, type Instruction, Keyword, type Property } from 'dockerfile-ast';
 import { lineStarts, type Range } from '../../text/positions';
 import { type ReadProblem, syntaxError } from '../../text/problem';
 import { isReleaseVariable, type ReleaseSetting, variableSettings } from './release';
 import { interpolate, opaque, type Text } from './values';
 
-/** What a `Dockerfile` says: variables, and the versions of the images it is built from. */
 export interface ImageFacts {
   readonly settings: readonly ReleaseSetting[];
-  /** `hexpm/elixir:1.15.7-erlang-26.1.2-…`: versions as written, each with the range of the image's name. */
+  /** The versions in base image tags such as `hexpm/elixir:1.15.7-erlang-26.1.2-…`, each with the range of the image name. */
   readonly versions: readonly { readonly elixir?: string; readonly otp?: string; readonly range: Range }[];
-  /** `mix release`: the image runs one. */
+  /** The range of the first `mix release` command, if the image builds a release. */
   readonly release?: Range;
   /** `ENTRYPOINT` and `CMD` of the last stage, in the order in which they run. */
   readonly commands: readonly Command[];
-  /** The image that the last stage is built on, through earlier stages and defaults of `ARG`. */
+  /** The base image of the last stage, resolved through earlier stages and `ARG` defaults. */
   readonly base?: string;
-  /** `ENV` of the last stage and of those that it is built on. */
+  /** The `ENV` variables of the last stage, including inherited ones. */
   readonly variables?: readonly ImageVariable[];
-  /** `ENV` of the stages that `--target` may select instead: all others but those that build the release. */
+  /** The `ENV` variables of other stages, which `--target` could select. Excludes stages that build the release. */
   readonly otherVariables?: readonly ImageVariable[];
   /** The last `COPY` before `mix release`, if the stage copies the project piece by piece and leaves out `rel`. */
   readonly withoutRel?: Range;
@@ -32,13 +31,13 @@ export interface ImageVariable {
 }
 
 export interface Command {
-  /** What is executed: the shell form is `['/bin/sh', '-c', line]`. */
+  /** The argv. A command in shell form becomes `['/bin/sh', '-c', line]`. */
   readonly words: readonly string[];
   readonly range: Range;
   readonly isEntrypoint?: true;
 }
 
-/** What a stage passes on to those that are built on it. */
+/** The state of a build stage, which derived stages inherit. */
 interface Stage {
   base?: string;
   shell: readonly string[];
@@ -60,7 +59,7 @@ export function readDockerfile(text: string): ImageFacts {
     start: (starts[start.line] ?? text.length) + start.character,
     end: (starts[end.line] ?? text.length) + end.character,
   });
-  // Comments may stand between continued lines. They become spaces, so that every offset stays.
+  // Comments can appear between continued lines. Replace them with spaces to preserve offsets.
   const code = text.replace(/^[ \t]*#.*/gm, (comment) => ' '.repeat(comment.length));
   const continuation = dockerfile.getEscapeCharacter() === '`' ? /`[ \t]*[\r\n](?:\s*[\r\n])?/g : /\\[ \t]*[\r\n](?:\s*[\r\n])?/g;
   const joined = ({ start, end }: Range): string => code.slice(start, end).replace(continuation, '');
@@ -106,7 +105,7 @@ export function readDockerfile(text: string): ImageFacts {
     }
   }
 
-  /** Docker expands variables when it builds the image, so those of the running container are empty. */
+  /** Expands variables in an `ENV` value. Docker does this at build time, so a variable set only at run time expands to nothing. */
   function expanded(value: string): Text {
     return interpolate(value, /\$(?:(\w+)|\{(\w+)([^\w}][^}]{0,200})?\})/g, ([, plain, braced, modifier]) => {
       const variable = plain ?? braced ?? '';
@@ -118,7 +117,7 @@ export function readDockerfile(text: string): ImageFacts {
   function readCopy(range: Range): void {
     const words = execForm(joined(range)) ?? joined(range).trim().split(/\s+/);
     const sources = words.slice(0, -1).filter((word) => !word.startsWith('--'));
-    // Any other directory may be the project itself, or hold `rel`.
+    // Only these well-known directories and plain files are sure not to contain `rel/`.
     const isPiece = (source: string): boolean =>
       /(?:^|\/)(?:mix\.[\w*]+|config|lib|priv|assets|apps|test|deps|[\w-]+\.\w+|[A-Z]+)(?:\/|$)/.test(source);
     if (sources.some((source) => /\brel\b/.test(source) || !isPiece(source)) || words[0]?.startsWith('--from')) stage.hasRel = true;
@@ -171,7 +170,7 @@ export function readDockerfile(text: string): ImageFacts {
   };
 }
 
-/** As in Docker, whatever is not a JSON array of strings is the shell form. */
+/** Parses a command in exec form, a JSON array of strings. Returns undefined for anything else, which Docker treats as shell form. */
 function execForm(line: string): readonly string[] | undefined {
   try {
     const words: unknown = JSON.parse(line);
@@ -188,7 +187,7 @@ function substituted(text: string, values: ReadonlyMap<string, string>): string 
   return result.length > 1000 ? text : result;
 }
 
-/** Versions by the name of an image: of Elixir's official image, of Hex's with both, of Erlang's. */
+/** Extracts the Elixir and OTP versions from the tag of an `elixir`, `erlang` or `hexpm/…` image. */
 function versionsOf(image: string): { elixir?: string; otp?: string } | undefined {
   const [, path, tag] = /^(?:.*\/)?((?:hexpm\/)?[\w.-]+):([\w.+-]+)/.exec(image.replace(/^hexpm\//, 'x/hexpm/')) ?? [];
   if (path === undefined || tag === undefined) return undefined;

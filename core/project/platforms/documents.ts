@@ -1,4 +1,4 @@
-/** YAML and JSON documents as plain trees in which each node has its place. */
+/** Parses YAML and JSON into plain trees in which every node has a source location. */
 import { isMap, isScalar, type Node } from 'yaml';
 import { limits } from '../../text/limits';
 import type { Place, Range } from '../../text/positions';
@@ -7,11 +7,11 @@ import { readDocuments, type YamlTree } from '../../text/yaml';
 import { interpolate, type Text, unknownMark, unreadHole } from './values';
 
 export interface Data {
-  /** Of a scalar: without quotes, and without the header of a block scalar. */
+  /** The node's location. For a scalar it excludes quotes and the block scalar header. */
   readonly place: Place;
-  /** With its quotes. */
+  /** The node's range, including quotes. */
   readonly outer: Range;
-  /** What a template or a tag such as `!Ref` puts in is `unknownMark`. */
+  /** Text supplied by a template or by a tag such as `!Ref` is replaced with `unknownMark`. */
   readonly scalar?: string | number | boolean;
   readonly entries?: ReadonlyMap<string, Data>;
   readonly keys?: ReadonlyMap<string, Place>;
@@ -24,7 +24,7 @@ export interface Documents {
   readonly error?: ReadProblem;
 }
 
-/** Of YAML, which takes seconds to parse where other files take milliseconds. */
+/** The maximum length of a YAML file to parse. Large YAML takes seconds, where other formats take milliseconds. */
 export const textLimit = limits.manifest.most;
 
 export const at = (data: Data | undefined, ...path: readonly string[]): Data | undefined =>
@@ -44,18 +44,18 @@ export function textAt(data: Data | undefined, ...path: readonly string[]): stri
 export const textsAt = (data: Data | undefined, ...path: readonly string[]): readonly string[] =>
   itemsAt(data, ...path).flatMap((item) => textAt(item) ?? []);
 
-/** A whole number that is not negative, quoted or not. */
+/** Returns the scalar as a non-negative integer, whether quoted or not, or undefined if it is not one. */
 export const countOf = (data: Data | undefined): number | undefined =>
   /^\d+$/.test(textAt(data) ?? '') ? Number(data?.scalar) : undefined;
 
-/** Whether a template or `envsubst` fills in a part of it. */
+/** Whether a template or `envsubst` supplies part of the text. */
 export const isTemplated = (text: string): boolean => text.includes(unknownMark) || text.includes('$');
 
-/** A string with holes for what a template puts in. */
+/** Converts a scalar to symbolic text, with an unknown part for each template expression. */
 export const templated = (text: string, place: Place): Text =>
   interpolate(text, /\uE000+/g, () => [unreadHole('a template fills it in', place)]);
 
-/** From the key to the end of the value. */
+/** Returns the location of a mapping entry, from its key to the end of its value. */
 export function entryPlace(key: Place | undefined, value: Data): Place {
   const { path } = value.place;
   const isBeside = key?.path === path && key.range.start <= value.outer.start;
@@ -64,7 +64,7 @@ export function entryPlace(key: Place | undefined, value: Data): Place {
 
 const cache = new Map<string, Documents>();
 
-/** Never renders a template: `{{ … }}` alone on a line is left out, and within a line it is unknown. */
+/** Parses a file, with caching. Templates are not rendered: a `{{ … }}` alone on its line is dropped, and an inline one becomes unknown. */
 export function documentsOf(path: string, text: string): Documents {
   if (text.length > textLimit) return { roots: [] };
   const key = `${path}\n${text}`;
@@ -74,7 +74,7 @@ export function documentsOf(path: string, text: string): Documents {
   return documents;
 }
 
-/** Every offset stays. */
+/** Masks `{{ … }}` expressions with text of the same length, to preserve offsets. */
 function withoutTemplates(text: string): string {
   return text
     .replace(/^[ \t]*\{\{[^\n]{0,500}?\}\}[ \t]*$/gm, (line) => ' '.repeat(line.length))
@@ -91,7 +91,7 @@ export function parseDocuments(text: string, locate: (range: Range) => Place): D
 }
 
 function dataOf(tree: YamlTree, root: Node, text: string, locate: (range: Range) => Place): Data {
-  // Through aliases a node has several parents, and may contain itself.
+  // Cache converted nodes, because YAML aliases can make a node shared or cyclic.
   const known = new Map<Node, Data>();
   function convert(node: Node): Data {
     const before = known.get(node);
@@ -138,7 +138,7 @@ export function merged(base: Data | undefined, over: Data, byName: boolean, dept
   return { ...base, items: [...patched, ...base.items.filter((item) => !after?.has(textAt(item, 'name')))] };
 }
 
-/** The tree with a value at a path of keys. */
+/** Returns a copy of the tree with `value` set at the key path. */
 export function withValue(data: Data | undefined, path: readonly string[], value: Data): Data {
   const [key, ...rest] = path;
   if (key === undefined) return value;

@@ -1,9 +1,9 @@
-/** ECS task definitions and services, as JSON or in CloudFormation → their containers. */
+/** Reads containers from ECS task definitions and services, in JSON or CloudFormation. */
 import { at, countOf, type Data, documentsOf, entriesAt, entryPlace, templated, textAt, textsAt } from './documents';
 import { secretOf, unknownMark, type Variable } from './values';
 import { type Container, environmentIn, type Files, variablesIn } from './workload';
 
-/** CloudFormation capitalises the keys of the API. */
+/** Looks up a key in both spellings: `desiredCount` in the ECS API, `DesiredCount` in CloudFormation. */
 const field = (data: Data | undefined, key: string): Data | undefined =>
   at(data, key) ?? at(data, key.charAt(0).toUpperCase() + key.slice(1));
 
@@ -62,7 +62,7 @@ function containerOf(definition: Data, container: Data, service: Data | undefine
     variables.set(name, secretOf('a secret of the task definition', place));
   const [mode, count, more] = [field(definition, 'networkMode'), field(service, 'desiredCount'), field(container, 'environmentFiles')];
   const [image, command, replicas] = [textAt(field(container, 'image')), field(container, 'command'), countOf(count)];
-  // Fargate has no other network mode.
+  // Fargate implies the `awsvpc` network mode, which has no multicast.
   const fargate = field(definition, 'requiresCompatibilities')?.items?.find(({ scalar }) => scalar === 'FARGATE');
   const entrypoint = field(container, 'entryPoint');
   const { place } = field(container, 'name') ?? container;

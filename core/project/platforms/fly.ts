@@ -1,4 +1,4 @@
-/** `fly.toml` → how many machines run, and the variables of their environment. */
+/** Reads the machine count and environment variables from `fly.toml`. */
 
 import { type AST, ParseError, parseTOML } from 'toml-eslint-parser';
 import { directoryOf } from '../../text/paths';
@@ -11,7 +11,7 @@ import { type Container, environmentIn, resolvePath } from './workload';
 import type { DeploymentFacts, Workload } from './yaml';
 
 interface Entry {
-  /** Dotted, without array indices: `vm.count`. */
+  /** The dotted key path, without array indices: `vm.count`. */
   readonly path: string;
   readonly pair: AST.TOMLKeyValue;
 }
@@ -19,7 +19,7 @@ interface Entry {
 const counts = /^(?:(?:http_service|services)\.min_machines_running|(?:vm|scale)\.count)$/;
 
 export interface FlyFacts extends DeploymentFacts {
-  /** Every string, and `kill_timeout` as one, by its dotted path. That of an item of an array ends in `[]`. */
+  /** All string values with their dotted paths, plus `kill_timeout` converted to a string. The path of an array item ends in `[]`. */
   readonly strings?: readonly { readonly path: string; readonly value: string; readonly range: Range; readonly valueRange: Range }[];
 }
 
@@ -61,7 +61,7 @@ export function readFly(text: string): FlyFacts {
   return { workloads, settings, ...(strings.length > 0 && { strings }) };
 }
 
-/** What Fly.io sets on every machine. */
+/** The environment variables that Fly.io sets on every machine. */
 export const flyVariables: ReadonlyMap<string, Text> = new Map<string, Text>([
   ['FLY_PRIVATE_IP', [flyAddress]],
   ...['APP_NAME', 'MACHINE_ID', 'ALLOC_ID', 'REGION', 'PROCESS_GROUP', 'IMAGE_REF', 'MACHINE_VERSION'].map((suffix): [string, Text] => {
@@ -107,7 +107,7 @@ export function flyContainer(path: string, { strings = [], workloads }: FlyFacts
   };
 }
 
-/** Tables, inline tables and dotted keys all give the same paths. */
+/** Flattens tables, inline tables and dotted keys into entries with dotted paths. */
 function entriesOf(nodes: readonly AST.TOMLNode[], prefix: string): readonly Entry[] {
   return nodes.flatMap((node): readonly Entry[] => {
     if (node.type === 'TOMLInlineTable') return entriesOf(node.body, prefix);

@@ -1,9 +1,9 @@
-/** The part of Go's templates and of Sprig that charts commonly use. What it does not know renders as `unknownMark`. */
+/** Interprets the subset of Go templates and Sprig that Helm charts commonly use. Anything unsupported renders as `unknownMark`. */
 import type { Place } from '../../text/positions';
 import { type Data, textAt } from './documents';
 import { unknownMark } from './values';
 
-/** A piece of output. `isVerbatim`: it is the text at its place, character for character. */
+/** A fragment of rendered output. If `isVerbatim`, its text equals the source text at `place`. */
 export interface Piece {
   readonly text: string;
   readonly place: Place;
@@ -22,7 +22,7 @@ type Node =
 
 type Action = Extract<Node, { kind: 'action' }>;
 
-/** `pieces` keep the places of the text that `include` returns. */
+/** A template value. `pieces` preserves the source locations of text returned by `include`. */
 type Value = (Data & { readonly pieces?: readonly Piece[] }) | undefined;
 
 const words = /"(?:[^"\\]|\\.){0,2000}"|`[^`]{0,2000}`|:?=|[()|,]|[^\s()|,"`=:]+/g;
@@ -70,7 +70,7 @@ export const definitionsIn = (nodes: readonly Node[]): readonly (readonly [strin
 
 export interface Rendered {
   readonly pieces: readonly Piece[];
-  /** Actions that could not be evaluated, or that take variables from values which are empty here. */
+  /** The locations of actions that could not be evaluated, or that read an empty `env` value which may be set at install time. */
   readonly gaps: readonly Place[];
 }
 
@@ -111,7 +111,7 @@ export function render(template: readonly Node[], root: Data, definitions: Reado
     return [];
   }
 
-  /** Consumes words up to the end or a closing parenthesis. */
+  /** Evaluates a pipeline, consuming tokens from `rest` up to its end or a closing parenthesis. */
   function pipeline(rest: string[], scope: Scope): Value {
     let piped: Value[] = [];
     do {
@@ -242,7 +242,7 @@ function indented(piece: Piece, margin: string): readonly Piece[] {
   });
 }
 
-/** Block style, so that it can continue a list or mapping of the template. */
+/** Serialises a value as block-style YAML, so that the output can continue a list or mapping in the template. */
 function yamlOf(value: Value, margin: string, place: Place, budget: { left: number }): readonly Piece[] {
   if (budget.left-- < 0 || margin.length > 40) return [{ text: unknownMark, place }];
   const children = [

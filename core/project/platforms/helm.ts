@@ -1,4 +1,4 @@
-/** Helm charts → the resources that `helm template` prints for each values file. */
+/** Renders Helm charts to Kubernetes resources, like `helm template`, once per values file. */
 import { directoryOf } from '../../text/paths';
 import { lineAt, type Place, type Range } from '../../text/positions';
 import { isForTrial } from '../manifests';
@@ -16,7 +16,7 @@ const cache = new Map<string, readonly Bundle[]>();
 
 export function helmBundles(files: Files, chart: string): readonly Bundle[] {
   const own = new Map([...files].filter(([path, text]) => path.startsWith(chart) && text.length <= textLimit));
-  // The project is rebuilt after every edit, and rendering takes longer than this.
+  // Cache by file contents: the project is rebuilt after every edit, and building this key is cheaper than rendering.
   const key = JSON.stringify([chart, ...own]);
   const bundles = cache.get(key) ?? renderChart(own, chart);
   if (cache.size >= 100) cache.clear();
@@ -41,7 +41,7 @@ function renderChart(files: Files, chart: string): readonly Bundle[] {
   const hasProduction = overrides.some(({ environment }) => environment.includes('prod'));
   return [...(hasProduction ? [] : [{ environment: 'prod', values: defaults }]), ...overrides].map(({ environment, values }): Bundle => {
     const unknown: Data = { place: description.place, outer: description.outer, scalar: unknownMark };
-    // Two marks: a name that is not known, and that conditions can still test.
+    // A doubled mark is an unknown name that conditions can still evaluate. A single mark would make the condition unknown too.
     const named: Data = { ...unknown, scalar: unknownMark.repeat(2) };
     const context: readonly (readonly [string, Data | undefined])[] = [
       ['Values', values],

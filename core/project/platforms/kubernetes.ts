@@ -1,10 +1,10 @@
-/** Kubernetes resources → the containers of their workloads. */
+/** Extracts containers from Kubernetes workloads. */
 import type { Place } from '../../text/positions';
 import { at, countOf, type Data, documentsOf, isTemplated, itemsAt, templated, textAt, textsAt } from './documents';
 import { type Hole, interpolate, secretOf, type Text, type Unread, unreadHole, type Variable } from './values';
 import { type Bundle, type Container, environmentIn, type Files, type Pod, variablesIn } from './workload';
 
-/** Where each kind of long-running workload has its pod. Jobs are not nodes of the cluster. */
+/** The key path to the pod template in each kind of long-running workload. Jobs are omitted, since they are not cluster nodes. */
 const templatePaths: ReadonlyMap<string, readonly string[]> = new Map([
   ['Pod', []],
   ...['Deployment', 'StatefulSet', 'DaemonSet', 'ReplicaSet', 'ReplicationController', 'Rollout', 'DeploymentConfig'].map(
@@ -32,7 +32,7 @@ const isRelevant =
 export const resourcesOfFile = (path: string, text: string): readonly Data[] =>
   isRelevant.test(text) ? documentsOf(path, text).roots.flatMap(resourcesIn) : [];
 
-/** Manifests outside of charts and kustomizations: a bundle for each environment that their paths name. */
+/** Groups manifests outside Helm and Kustomize into one bundle per environment named in their paths. */
 export function plainBundles(files: Files): readonly Bundle[] {
   const all = [...files].flatMap(([path, text]) => resourcesOfFile(path, text));
   const environments = new Set(all.flatMap(({ place }) => environmentIn(place.path) ?? []));
@@ -124,7 +124,7 @@ function environmentOf({ bundle, workload, container }: Pod): Pick<Container, 'v
   const expanded = (text: string, place: Place): Text =>
     interpolate(text, /\$\((\w+)\)|\$\{?(\w+)\}?|\uE000+/g, ([whole, reference, other]) => {
       if (reference !== undefined) return variables.get(reference)?.value ?? (unread ? [{ label: `\${${reference}}`, unread }] : [whole]);
-      // Kubernetes leaves `${POD_IP}` as it is. A variable that the pod does not have may be for `envsubst`.
+      // Kubernetes expands only `$(POD_IP)`, so `${POD_IP}` stays literal. Other `${…}` references may be filled in by `envsubst`.
       return written.some(({ name, item }) => name === other && at(item, 'valueFrom', 'fieldRef')) ? [whole] : substituted(whole, place);
     });
   for (const { name, value, place, item } of written) {

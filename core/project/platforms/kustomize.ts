@@ -1,4 +1,4 @@
-/** Kustomizations → the resources that `kustomize build` prints for each overlay. */
+/** Computes the resources of each Kustomize overlay, like `kustomize build`. */
 import { directoryOf } from '../../text/paths';
 import { at, type Data, documentsOf, entriesAt, itemsAt, merged, parseDocuments, textAt, textsAt, withValue } from './documents';
 import { kindOfResource, nameOfResource, podTemplateOf, resourcesIn } from './kubernetes';
@@ -7,16 +7,16 @@ import { type Bundle, environmentIn, type Files, resolvePath, variablesIn } from
 
 interface Build {
   readonly files: Files;
-  /** By directory. */
+  /** The parsed `kustomization.yaml` files, keyed by directory. */
   readonly kustomizations: ReadonlyMap<string, Data>;
   /** The files and directories that were read. */
   readonly used: Set<string>;
   unread?: Unread;
-  /** How many more kustomizations may be built: they can include each other. */
+  /** The remaining number of kustomizations to build, which stops circular includes. */
   budget: number;
 }
 
-/** A bundle for each kustomization that no other one includes, with its path, and the files that all of them use. */
+/** Returns a bundle for each top-level kustomization, keyed by its path, and the set of files that any of them read. */
 export function kustomizeBundles(files: Files): { readonly bundles: ReadonlyMap<string, Bundle>; readonly used: ReadonlySet<string> } {
   const kustomizations = new Map<string, Data>();
   for (const [path, text] of files) {
@@ -91,14 +91,14 @@ function resourcesOf(build: Build, directory: string, root: Data, inherited: rea
   return resources.map((each) => transformed(each, root));
 }
 
-/** `target` is a resource, or the `target` of a patch. */
+/** Whether the resource has the kind and name of `target`, which is another resource or a patch's `target:`. */
 function isTarget(resource: Data, target: Data): boolean {
   const [kind, name] = [textAt(target, 'kind'), textAt(target, 'name') ?? textAt(target, 'metadata', 'name')];
   const names = [nameOfResource(resource), textAt(resource, 'originalName')];
   return (kind === undefined || kind === kindOfResource(resource)) && (name === undefined || names.includes(name));
 }
 
-/** It has the key `isPartial` if one of its env files is missing. */
+/** Builds the ConfigMap of a `configMapGenerator` entry. Adds the key `isPartial` if one of its env files is missing. */
 function configMapOf(files: Files, directory: string, generator: Data): Data {
   const { place, outer } = generator;
   const scalar = (value: string): Data => ({ place, outer, scalar: value });
@@ -120,7 +120,7 @@ const pointerOf = (step: Data): readonly string[] =>
     .slice(1, 30)
     .map((key) => key.replaceAll('~1', '/'));
 
-/** One step of a JSON patch. Undefined if it cannot be followed. */
+/** Applies one JSON Patch operation. Returns undefined if the operation is unsupported or its path does not exist. */
 function operated(data: Data, [key, ...rest]: readonly string[], step: Data): Data | undefined {
   const [operation = '', value] = [textAt(step, 'op'), at(step, 'value')];
   if (key === undefined || !/^(?:add|replace|remove)$/.test(operation)) return undefined;
@@ -135,7 +135,10 @@ function operated(data: Data, [key, ...rest]: readonly string[], step: Data): Da
   return { ...data, items };
 }
 
-/** With the kustomization's namespace, replicas, labels and name affixes. Only Services are renamed, so references to the rest still hold. */
+/**
+ * Applies the kustomization's namespace, replicas, labels, and name prefix and suffix. Only Services are renamed, so references to other
+ * resources stay valid.
+ */
 function transformed(resource: Data, root: Data): Data {
   let result = resource;
   const set = (path: readonly string[], value: Data | undefined): void => void (result = value ? withValue(result, path, value) : result);

@@ -1,4 +1,4 @@
-/** The deployment files that were seen and that describe none of the modelled containers. */
+/** Lists the deployment files that contributed to none of the modelled containers, each with a reason. */
 import { directoryOf } from '../../text/paths';
 import type { LeftOut } from '../formation/model';
 import { isForTrial } from '../manifests';

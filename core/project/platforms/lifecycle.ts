@@ -1,10 +1,10 @@
-/** What each platform runs in a container, and how it stops it. */
+/** Determines the command that each platform runs in a container, and how the platform stops it. */
 import type { Place } from '../../text/positions';
 import type { TextFile } from '../text-files';
 import { at, countOf, type Data, entryPlace, itemsAt, textAt, textsAt } from './documents';
 import type { Container } from './workload';
 
-/** The words of a command, with the place of each where they are written apart. */
+/** A command's arguments. `places` locates each one, if the command is written as a list. */
 export interface Argv {
   readonly words: readonly string[];
   readonly place: Place;
@@ -17,7 +17,7 @@ export interface Override {
   readonly args: Argv | undefined;
 }
 
-/** One for each kind of process that the container runs: Fly.io has one for each process group. */
+/** Returns the container's command overrides: one per process group on Fly.io, and a single one elsewhere. */
 export function overridesOf(container: Container, files: readonly TextFile[]): readonly Override[] {
   const { pod, service, entrypoint, command } = container;
   if (pod) return [{ entrypoint: argvOf(at(pod.container, 'command')), args: argvOf(at(pod.container, 'args')) }];
@@ -56,27 +56,27 @@ function flySettings({ place: { path } }: Container, files: readonly TextFile[])
 
 /** How long a platform waits for a container to stop before it kills it. */
 export interface Grace {
-  /** The name of the setting. */
+  /** The name of the setting, such as `terminationGracePeriodSeconds`. */
   readonly key: string;
   readonly seconds: number;
-  /** The setting, or the workload where the default holds. */
+  /** The location of the setting, or of the workload if the default applies. */
   readonly place: Place;
-  /** Absent where the default holds. */
+  /** The location of the setting's value. Absent if the default applies. */
   readonly value?: Place;
-  /** The most that the platform accepts. */
+  /** The longest grace period that the platform accepts, in seconds. */
   readonly limit?: number;
-  /** A `preStop` hook sleeps through so much of it before the signal is sent. */
+  /** The sleep of a `preStop` hook, which uses up part of the grace period before the signal is sent. */
   readonly sleep?: Place & { readonly seconds: number };
-  /** The signal is SIGINT, on which the VM halts at once: by default, or by this setting. */
+  /** Set if the stop signal is SIGINT, which halts the VM at once. The locations are absent if SIGINT is just the platform's default. */
   readonly interrupt?: { readonly place?: Place; readonly value?: Place };
 }
 
-/** Undefined where the files do not tell. */
+/** Returns the container's grace period, or undefined if the files do not determine it. */
 export function graceOf(container: Container, files: readonly TextFile[]): Grace | undefined {
   const { pod, service, place } = container;
   if (pod) {
     const key = 'terminationGracePeriodSeconds';
-    // A value at install time, or a patch that is not followed, may set it.
+    // A Helm value or an unapplied patch may set the grace period.
     const maySet = ({ path, text }: TextFile): boolean =>
       text.replace(/(?<=^|\s)#.*/g, '').includes(key) && (path === place.path ? pod.bundle.isChart === true : !/\bimage:/.test(text));
     if (!at(pod.spec, key) && files.some(maySet)) return undefined;
@@ -122,12 +122,12 @@ const preStopOf = ({ pod }: Container): Data | undefined => at(pod?.container, '
 function sleepIn(hook: Data | undefined): Grace['sleep'] {
   const command = at(hook, 'exec', 'command');
   const written = at(hook, 'sleep', 'seconds') ?? command;
-  // What a loop sleeps is not known.
+  // Ignore a `sleep` inside a loop, since its total duration is unknown.
   const line = textsAt(command).join(' ');
   const seconds = countOf(written) ?? (/\b(?:while|until|for)\b/.test(line) ? 0 : Number(/\bsleep (\d+)s?(?![\w.])/.exec(line)?.[1]));
   return written && seconds > 0 ? { ...written.place, seconds } : undefined;
 }
 
-/** Whether a hook stops the node, which then needs no signal. */
+/** Whether a `preStop` hook stops the node itself, so that no signal is needed. */
 export const isStoppedByHook = (container: Container): boolean =>
   /\bstop\b|\bp?kill\b/.test(textsAt(preStopOf(container), 'exec', 'command').join(' '));

@@ -1,4 +1,4 @@
-/** Releases → VM flags and variables that decide how nodes find and trust each other. Ranges are true in the text. */
+/** Parses the VM flags and environment variables that configure distribution, with their source ranges. */
 import type { Range } from '../../text/positions';
 
 /** A flag of the VM (`-setcookie`, `-kernel prevent_overlapping_partitions`) or a variable (`RELEASE_NODE`) with its value. */
@@ -6,22 +6,22 @@ export interface ReleaseSetting {
   readonly name: string;
   /** As written, without the quotes around it; empty for a flag that takes none. */
   readonly value: string;
-  /** The name with its value. */
+  /** The range of the name and the value together. */
   readonly range: Range;
-  /** The value without the quotes around it; the name where there is none. */
+  /** The range of the value without quotes, or of the name if there is no value. */
   readonly valueRange: Range;
-  /** A shell assigns it only where it has a value, which is then lost. */
+  /** Whether the script assigns the variable only if it is already set, and so overwrites the supplied value. */
   readonly replaces?: true;
 }
 
-/** Whether a variable of the environment is about distribution. */
+/** Whether an environment variable affects distribution. */
 export function isReleaseVariable(name: string): boolean {
   return /^(?:RELEASE_(?:DISTRIBUTION|NODE|COOKIE|NAME|MODE)|DNS_CLUSTER_QUERY|ERL_[AZ]?FLAGS|ELIXIR_ERL_OPTIONS)$/.test(name);
 }
 
 /**
- * A variable with, for `ERL_FLAGS` and its like, the flags that its value holds. `valueRange` is where the value is written in `text`, without
- * its quotes; there it may have escapes, indentation and continued lines.
+ * Returns the setting for a variable, followed by its individual flags if it is `ERL_FLAGS` or similar. `valueRange` locates the unquoted
+ * value in `text`, where it may contain escapes, indentation and line continuations.
  */
 export function variableSettings(name: string, value: string, range: Range, text: string, valueRange: Range): readonly ReleaseSetting[] {
   const own = { name, value, range, valueRange };
@@ -34,7 +34,10 @@ export function variableSettings(name: string, value: string, range: Range, text
   return [own, ...readFlags(value).map((flag) => ({ ...flag, range: inText(flag.range), valueRange: inText(flag.valueRange) }))];
 }
 
-/** The offset in `written` of each character of the value that it decodes to, up to the first one that is not written literally. */
+/**
+ * Maps each character of the decoded `value` to its offset in the source text `written`. Stops at the first character that is not found
+ * there.
+ */
 function offsetsIn(written: string, value: string): readonly number[] {
   const offsets: number[] = [];
   let next = 0;
@@ -48,7 +51,7 @@ function offsetsIn(written: string, value: string): readonly number[] {
   return offsets;
 }
 
-/** Longer words and lines hold no settings that a person wrote. */
+/** Scanning limits, in characters. Longer words and lines are unlikely to be hand-written settings. */
 const wordLimit = 4000;
 const lineLimit = 2000;
 
@@ -57,7 +60,7 @@ const lineLimit = 2000;
 interface Token {
   readonly text: string;
   readonly range: Range;
-  /** Without the quotes around it. */
+  /** The token's range without its quotes. */
   readonly inside: Range;
 }
 
@@ -126,7 +129,7 @@ function unquoted(text: string): string {
 
 // --- shell
 
-/** Reads the assignments of a shell script such as `rel/env.sh.eex` that are about distribution, also by way of a variable of the project's own. */
+/** Reads the distribution variables assigned in a script such as `rel/env.sh.eex`, and the custom variables that they are set from. */
 export function readShell(text: string): readonly ReleaseSetting[] {
   const settings: ReleaseSetting[] = [];
   const own = new Set(
@@ -149,7 +152,10 @@ export function readShell(text: string): readonly ReleaseSetting[] {
   return settings;
 }
 
-/** Whether the variable is set only where such a test of it holds: `[ -z "$RELEASE_COOKIE" ] && export RELEASE_COOKIE=…`, on one line or below an `if`. */
+/**
+ * Whether the assignment at offset `at` is guarded by the shell `test` of the same variable, through `&&` or `if`: `[ -z "$RELEASE_COOKIE"
+ * ] && export RELEASE_COOKIE=…`.
+ */
 function isAssignedIf(test: string, text: string, at: number, name: string): boolean {
   const before = text.slice(Math.max(0, at - 300), at).replace(/(?<=^|\s)#[^\n]*/g, '');
   return (
@@ -184,7 +190,7 @@ export function endOfWord(text: string, start: number): number {
 
 // --- .tool-versions
 
-/** The versions that asdf and mise install: the first one of each tool that is a number. */
+/** Parses the `.tool-versions` file of asdf and mise. Returns the first numeric version of each tool. */
 export function readToolVersions(text: string): ReadonlyMap<string, { readonly version: string; readonly range: Range }> {
   const versions = new Map<string, { version: string; range: Range }>();
   for (const match of text.matchAll(/^[ \t]*([\w-]+)[ \t]+(\d\S*)/gm)) {

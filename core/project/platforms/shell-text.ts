@@ -1,6 +1,6 @@
-/** What the shell makes of a known text: `${NAME##pattern}` and its like, and a few filters. Undefined for anything else. */
+/** Evaluates `${NAME##pattern}`-style expansions and a few text filters on known strings. Unsupported forms give undefined. */
 
-/** Of a pattern whose only wildcard is `*`, at most twice. */
+/** Converts a glob to a regex source. Supports only the `*` wildcard, at most twice. */
 function patternOf(glob: string): string | undefined {
   const plain = glob.replaceAll('\\', '');
   return /^[\w.:/@+*-]{1,40}$/.test(plain) && plain.split('*').length <= 3
@@ -8,7 +8,7 @@ function patternOf(glob: string): string | undefined {
     : undefined;
 }
 
-/** `operation` is what follows the name in `${…}`. */
+/** Removes a prefix or suffix as the shell does. `operation` is the part after the variable name, such as `##*-`. */
 export function trimmed(text: string, operation: string): string | undefined {
   const [, sign = '', glob = ''] = /^(##?|%%?)(.*)$/.exec(operation) ?? [];
   const pattern = text.length <= 300 ? patternOf(glob) : undefined;
@@ -22,7 +22,7 @@ export function trimmed(text: string, operation: string): string | undefined {
   return isPrefix ? text.slice(cut) : text.slice(0, text.length - (cut ?? 0));
 }
 
-/** `cut`, `awk` or `sed` that selects a part. */
+/** Applies a simple `cut`, `awk` or `sed` command that selects one field of the text. */
 export function filtered(text: string, command: string): string | undefined {
   const words = command.replace(/["']/g, '').trim();
   const [, separator, field] = /^cut -d ?(\S) -f ?(\d)$/.exec(words) ?? /^awk -F ?(\S) \{ ?print \$(\d|NF) ?\}$/.exec(words) ?? [];

@@ -1,4 +1,4 @@
-/** What a word of the shell, or of an EEx template of a release, expands to. */
+/** Expands shell words, including the EEx tags of release templates, to symbolic text. */
 import { filtered, trimmed } from './shell-text';
 import { bounded, either, type Hole, holesIn, isEmpty, literalOf, opaque, orElse, type Text, unknownMark } from './values';
 
@@ -13,7 +13,7 @@ export interface Context {
 
 const [nameMark, versionMark] = ['\uE001', '\uE002'];
 
-/** EEx tags become marks, and its conditionals those of the shell with an unknown condition. Every offset stays. */
+/** Replaces EEx output tags with marker characters, and EEx conditionals with shell `if`s whose condition is unknown. Preserves offsets. */
 export function withoutEex(text: string): string {
   return text.replace(/<%(?:[^%]|%(?!>)){0,400}%>/g, (tag) => {
     const code = tag.slice(2, -2).replace(/^=/, '').trim();
@@ -80,7 +80,7 @@ function closeOf(word: string, start: number): number {
   return word.length;
 }
 
-/** What is between `${` and `}`. */
+/** Evaluates a parameter expansion. `inside` is the text between `${` and `}`. */
 function parameter(inside: string, context: Context, depth: number): Text {
   const [head, name, operator] = /^([A-Za-z_]\w*)(:?[-=?+])?/.exec(inside) ?? [];
   if (head === undefined || name === undefined) return [opaque];
@@ -98,7 +98,7 @@ function parameter(inside: string, context: Context, depth: number): Text {
   return result;
 }
 
-/** What `change` makes of a value, as far as that is known; `hole` stands for the rest. */
+/** Applies `change` to a literal value. Otherwise returns `hole`, with `change` applied to the value's `current` text if it has one. */
 function derived(value: Text, change: (text: string) => string | undefined, hole: Hole): string | Hole {
   const literal = literalOf(value);
   if (literal !== undefined) return change(literal) ?? hole;
@@ -108,7 +108,7 @@ function derived(value: Text, change: (text: string) => string | undefined, hole
   return current && text !== undefined ? { ...hole, current: { ...current, text } } : hole;
 }
 
-/** `$(command)`. */
+/** Evaluates `$(command)`. */
 function substituted(command: string, context: Context, depth: number): string | Hole {
   const output = outputOf(command, context);
   const [first = '', ...filters] = command.split('|');
@@ -118,7 +118,7 @@ function substituted(command: string, context: Context, depth: number): string |
   return derived(expandWord(word, context, depth + 1), change, output);
 }
 
-/** What a command prints, for the commands that find a host's name or address. */
+/** Models the output of well-known commands, such as `hostname`, `date` and `uuidgen`. */
 function outputOf(written: string, { hostname, isOnFly }: Context): string | Hole {
   const command = written.trim().replace(/^(?:\/usr)?\/bin\//, '');
   if (/^(?:hostname|uname -n|cat \/etc\/hostname)$/.test(command)) return hostname;

@@ -1,4 +1,4 @@
-/** Follows a shell script such as `rel/env.sh.eex` to the variables that it leaves. Nothing is executed. */
+/** Interprets a shell script such as `rel/env.sh.eex` symbolically to find the variables that it sets. Nothing is executed. */
 import type { Place, Range } from '../../text/positions';
 import { endOfWord } from './release';
 import { type Context, expandWord, withoutEex } from './shell-words';
@@ -6,7 +6,7 @@ import { either, isEmpty, literalOf, opaque, orElse, type Text, type Unread, typ
 
 export interface Shell {
   readonly variables: Variables;
-  /** A sourced file or an `eval` may have set more. */
+  /** A sourced file or an `eval` that may have set further variables. */
   readonly unread?: Unread;
 }
 
@@ -22,7 +22,7 @@ interface State {
   exportsAll?: boolean;
 }
 
-/** `holds` is undefined where the files do not decide. `unset` names the variable of a test for emptiness. */
+/** The result of a command used as a condition. `holds` is undefined if unknown. `unset` is the variable of a `-z` test. */
 interface Outcome {
   readonly holds?: boolean | undefined;
   readonly unset?: string | undefined;
@@ -32,7 +32,7 @@ interface Token extends Range {
   readonly text: string;
 }
 
-/** The variable that receives the options of an `elixir` or `iex` command, as flags of the VM. */
+/** A pseudo-variable that collects the options of an `elixir` or `iex` command, translated to VM flags. */
 export const commandFlags = 'command flags';
 
 const tokenLimit = 5000;
@@ -77,7 +77,7 @@ export function runShell(script: string, locate: (range: Range) => Place, before
     state.variables.set(name, { ...variable, ...(isLocal && { isLocal }) });
   }
 
-  /** Runs `first` if the outcome holds and `second` if not; both, and merges, if that is not known. */
+  /** Keeps the effects of `first` if the condition holds, and those of `second` if not. If it is unknown, merges both states. */
   function branch({ holds, unset }: Outcome, first: () => void, second: () => void = () => {}): void {
     const start = state;
     const [yes, no] = [first, second].map((run) => {
@@ -174,7 +174,7 @@ export function runShell(script: string, locate: (range: Range) => Place, before
       branch({}, list);
       accept('done');
     } else if (/^\w+\($/.test(peek()) || tokens[index + 1]?.text === '(' || peek() === 'function') {
-      // A function may be called or not.
+      // Treat a function body as an optional branch, since the function may never be called.
       while (index < tokens.length && !accept('{')) index++;
       branch({}, list);
       accept('}');
@@ -200,7 +200,7 @@ export function runShell(script: string, locate: (range: Range) => Place, before
       const text = inner.text.startsWith('"') ? quoted.replace(/\\(["$\\`])/g, '$1') : quoted;
       const { variables, unread } = state;
       const after = runShell(text, () => locate(inner), { variables, ...(unread && { unread }) }, around);
-      // Only a shell that starts the node passes its variables on.
+      // Keep a subshell's variables only if that subshell starts the node.
       if (/\b(?:exec|start|server|elixir|iex)\b/.test(text)) state = { ...state, ...after, variables: new Map(after.variables) };
       return {};
     }
@@ -266,7 +266,7 @@ const isShell = ({ text }: Token): boolean => /(?:^|\/)(?:ba|da|a|z)?sh$/.test(t
 
 const negated = ({ holds }: Outcome): Outcome => ({ holds: holds === undefined ? undefined : !holds });
 
-/** Of patterns, only a `*` at either end is understood. */
+/** Matches a shell glob. Returns undefined for unknown inputs, and for any wildcard other than a leading or trailing `*`. */
 function matches(subject: string | undefined, pattern: string | undefined): boolean | undefined {
   if (pattern === '*') return true;
   const [, before, middle, after] = /^(\*?)([^*?[]*)(\*?)$/.exec(pattern ?? '?') ?? [];

@@ -1,48 +1,48 @@
-/** Values of environment variables, of which parts are known only at run time. */
+/** Symbolic text: environment variable values made of literal strings and parts known only at run time. */
 import type { Place } from '../../text/positions';
 import type { HostKind } from '../formation/model';
 
 export type Text = readonly (string | Hole)[];
 
-/** A part of a value that the files do not spell out. Holes with the same label have the same value, unless they are `unread`. */
+/** A hole in a symbolic text: a part that the files do not determine. Equal labels mean equal values, unless `unread` is set. */
 export interface Hole {
-  /** `<pod IP>`, `${POD_IP}`. */
+  /** The display text, such as `<pod IP>` or `${POD_IP}`. */
   readonly label: string;
-  /** The variable that it stands for, or is cut from. */
+  /** The environment variable that this part is read or derived from. */
   readonly variable?: string;
-  /** No file sets the variable. */
+  /** No file sets the variable, but the platform might. */
   readonly isFree?: true;
-  /** Nothing sets the variable, so it is empty. */
+  /** The variable is known to be unset, so this part is empty. */
   readonly isEmpty?: true;
-  /** It is never empty. */
+  /** The value is known to be non-empty. */
   readonly isSet?: true;
-  /** What holds if the variable is empty. */
+  /** The default used if the variable is empty. */
   readonly fallback?: Text;
-  /** One of these, by a condition that the files do not decide. */
+  /** The possible values, when an unknown condition chooses between them. */
   readonly options?: readonly Text[];
   readonly unread?: Unread;
   readonly isSecret?: true;
   readonly isRandom?: true;
   readonly hasDot?: true;
-  /** What the files give it for the next deploy, and where. */
+  /** The value that the files specify for the next deploy, with its location. */
   readonly current?: { readonly text: string; readonly place: Place };
   readonly host?: HostKind;
-  /** A host name, with or without a domain. */
+  /** Whether the value is a host name, with or without a domain. */
   readonly isName?: true;
-  /** It is different after a deploy. */
+  /** Whether the value changes with each deploy. */
   readonly changes?: true;
 }
 
-/** Something that may hold an answer and cannot be read. */
+/** A source that may set a value but cannot be analysed, such as a Secret or a sourced script. */
 export interface Unread {
-  /** A clause: "it may come from the Secret `shop`". */
+  /** A phrase for messages, such as "it may come from the Secret `shop`". */
   readonly reason: string;
   readonly place: Place;
 }
 
 export interface Variable {
   readonly value: Text;
-  /** The name with its value. */
+  /** The location of the whole assignment. */
   readonly place: Place;
   /** A shell variable that is not exported. */
   readonly isLocal?: true;
@@ -50,7 +50,7 @@ export interface Variable {
 
 export type Variables = ReadonlyMap<string, Variable>;
 
-/** Stands in a rendered template for a value that is not known. From Unicode's private use area. */
+/** A private-use character that marks an unknown value in a rendered template. */
 export const unknownMark = '\uE000';
 
 export const opaque: Hole = { label: '<unknown>' };
@@ -59,21 +59,21 @@ export const holesIn = (text: Text): readonly Hole[] => text.filter((part) => ty
 
 export const show = (text: Text): string => text.map((part) => (typeof part === 'string' ? part : part.label)).join('');
 
-/** The value, if all of it is known. */
+/** Returns the text as a string, or undefined if any part is unknown. */
 export const literalOf = (text: Text): string | undefined => (holesIn(text).every((hole) => hole.isEmpty) ? show(text) : undefined);
 
-/** With the defaults in place of variables that no file sets. */
+/** Replaces variables that no file sets with their fallbacks. */
 export const withDefaults = (text: Text): Text =>
   text.flatMap((part) => (typeof part !== 'string' && part.fallback && !part.unread ? withDefaults(part.fallback) : [part]));
 
-/** Undefined if it may be either. */
+/** Returns undefined if the text may or may not be empty. */
 export function isEmpty(text: Text): boolean | undefined {
   const isFilled = (part: string | Hole): boolean => (typeof part === 'string' ? part !== '' : part.isSet === true);
   if (text.some(isFilled)) return false;
   return literalOf(text) === '' ? true : undefined;
 }
 
-/** `${NAME:-fallback}`. */
+/** Uses the fallback if the text is empty, like `${NAME:-fallback}`. */
 export function orElse(text: Text, fallback: Text): Text {
   const empty = isEmpty(text);
   if (empty !== undefined) return empty ? fallback : text;
@@ -86,7 +86,7 @@ export function orElse(text: Text, fallback: Text): Text {
   return bounded([{ ...plain, label, fallback: otherwise, ...(isEmpty(otherwise) === false && { isSet: true }) }]);
 }
 
-/** One of several values. What they have in common up to an `@` stays known. */
+/** Merges alternative values into one text. If all are node names with the same basename, the basename stays known. */
 export function either(texts: readonly Text[]): Text {
   const flat = texts.flatMap((text) => (text.length === 1 && holesIn(text)[0]?.options) || [text]);
   const options = [...new Map(flat.map((text) => [show(text), text])).values()];
@@ -102,7 +102,7 @@ export function either(texts: readonly Text[]): Text {
   ]);
 }
 
-/** A node name before and after its first `@`. */
+/** Splits a node name at its first literal `@`. */
 export function splitAtSign(text: Text): { readonly base: Text; readonly host?: Text } {
   const index = text.findIndex((part) => typeof part === 'string' && part.includes('@'));
   const part = text[index];
@@ -114,10 +114,10 @@ export function splitAtSign(text: Text): { readonly base: Text; readonly host?: 
 
 export const isLoopback = (host = ''): boolean => /^(?:127\.\d+\.\d+\.\d+|::1|localhost)$/.test(host);
 
-/** A script can double a value in every line. */
+/** Replaces an oversized text with an unknown part, since a script can double a value on every line. */
 export const bounded = (text: Text): Text => (text.length > 100 || show(text).length > 2000 ? [opaque] : text);
 
-/** A string in which each match of `pattern`, which has the `g` flag, stands for something else. */
+/** Converts a string to symbolic text, calling `replace` for each match of `pattern`, which must have the `g` flag. */
 export function interpolate(written: string, pattern: RegExp, replace: (match: RegExpExecArray) => Text): Text {
   const parts: (string | Hole)[] = [];
   let at = 0;
@@ -130,7 +130,7 @@ export function interpolate(written: string, pattern: RegExp, replace: (match: R
 
 export const unreadHole = (reason: string, place: Place): Hole => ({ ...opaque, unread: { reason, place } });
 
-/** A value from a secret store. `source` completes "it comes from". */
+/** Returns a variable whose value is in a secret store. `source` is a phrase such as "the Secret `shop`". */
 export const secretOf = (source: string, place: Place): Variable => ({
   value: [{ ...unreadHole(`it comes from ${source}`, place), isSecret: true, isSet: true }],
   place,

@@ -1,4 +1,4 @@
-/** What every platform says about a container that it runs, and which containers are this project's. */
+/** The platform-independent model of a container, and heuristics for picking the containers that run this project. */
 import type { Place } from '../../text/positions';
 import type { Platform } from '../formation/model';
 import { at, type Data, entriesAt, entryPlace, itemsAt, textAt } from './documents';
@@ -6,30 +6,30 @@ import type { Hole, Unread, Variables } from './values';
 
 export interface Container {
   readonly platform: Platform;
-  /** Containers of one environment run together. */
+  /** The deployment environment, such as `prod`. Containers with the same one run together. */
   readonly environment: string;
   readonly place: Place;
-  /** Of the workload, then of the container. */
+  /** The workload's name, followed by the container's. */
   readonly names: readonly string[];
   readonly image?: string;
-  /** Whether it is built from this project, where the file says what it is built from. */
+  /** Whether the image is built from this project. Absent if the file does not show its source. */
   readonly isBuiltHere?: boolean;
   readonly dockerfile?: string;
   readonly variables: Variables;
-  /** A source of more variables. */
+  /** A source of further variables that could not be analysed. */
   readonly unread?: Unread;
   readonly replicas?: { readonly min: number; readonly max?: number; readonly place: Place; readonly origin: string };
-  /** What is executed in place of the image's command. */
+  /** The override of the image's command. */
   readonly command?: { readonly words: readonly string[]; readonly place: Place };
-  /** What replaces the image's `ENTRYPOINT`. */
+  /** The override of the image's `ENTRYPOINT`. */
   readonly entrypoint?: { readonly words: readonly string[]; readonly data: Data };
   readonly hostname: string | Hole;
   /** Directories that outlive the container. */
   readonly volumes: readonly { readonly directory: string; readonly place: Place }[];
-  /** Where the file chooses a network that does not carry multicast. */
+  /** The location of a setting that selects a network without multicast. */
   readonly withoutMulticast?: Place;
   readonly pod?: Pod;
-  /** Its service in a Compose file. */
+  /** The service definition, for a container from a Compose file. */
   readonly service?: Data;
 }
 
@@ -38,14 +38,14 @@ export type Files = ReadonlyMap<string, string>;
 
 export interface WrittenVariable {
   readonly name: string;
-  /** The name with its value. */
+  /** The location of the name and the value together. */
   readonly place: Place;
   readonly value?: Data;
-  /** The list item, which may say where the value comes from. */
+  /** The whole list item, which may have a `valueFrom`. */
   readonly item?: Data;
 }
 
-/** `- name: X` with `value: y`; `X: y`; `- X=y`. `text` is that of the file. */
+/** Reads environment variables in any of three forms: `- name: X` with `value: y`, `X: y`, or `- X=y`. `text` is the file's source. */
 export function variablesIn(data: Data | undefined, text = ''): readonly WrittenVariable[] {
   const mapped = entriesAt(data).map(([name, value]) => ({ name, value, place: entryPlace(data?.keys?.get(name), value) }));
   const listed = itemsAt(data).flatMap((item): WrittenVariable[] => {
@@ -66,7 +66,7 @@ export function variablesIn(data: Data | undefined, text = ''): readonly Written
   return [...mapped, ...listed];
 }
 
-/** A path that is relative to a directory, as one relative to the project. It may lead above the project. */
+/** Resolves `path` against `directory` to a project-relative path, which may start with `..`. */
 export function resolvePath(directory: string, path: string): string {
   const parts: string[] = [];
   for (const part of `${directory}/${path}`.split('/')) {
@@ -85,7 +85,7 @@ export function environmentIn(path: string): string | undefined {
 const foreign =
   /^(?:postgres|postgresql|postgis|timescaledb|mysql|mariadb|percona|redis|redis-stack|valkey|keydb|nginx|traefik|haproxy|envoy|caddy|rabbitmq|kafka|cp-kafka|zookeeper|cp-zookeeper|redpanda|elasticsearch|opensearch|kibana|grafana|prometheus|alertmanager|loki|tempo|jaeger|opentelemetry-collector|otel|minio|mongo|mongodb|cassandra|scylla|clickhouse|clickhouse-server|memcached|consul|vault|etcd|nats|mailhog|mailpit|adminer|pgadmin4?|pgbouncer|localstack|influxdb|cockroach|busybox|cadvisor|node-exporter|toxiproxy|keycloak|selenium|chrome|pulsar|couchdb|couchbase|neo4j|dynamodb-local|ethereum|geth)(?:-|$)/;
 
-/** Whether an image is a well-known one that is not called like this project. */
+/** Whether the image is a well-known third-party one, such as `postgres`, and is not named after one of the project's apps. */
 export function isForeignImage(image: string, apps: readonly string[]): boolean {
   const name = imageName(image);
   return foreign.test(name) && !apps.some((app) => sameName(name, app));
@@ -101,7 +101,7 @@ export function imageName(image: string): string {
 
 export const dashed = (name: string): string => name.toLowerCase().replaceAll('_', '-');
 
-/** `shop` and `shop-web` are both named like `shop`. */
+/** Whether `name` is the app's name with an optional suffix, such as `shop-web` for `shop`. Ignores case and `_` versus `-`. */
 export const sameName = (name: string, app: string): boolean => `${dashed(name)}-`.startsWith(`${dashed(app)}-`);
 
 const namesOf = ({ names, image }: Container): readonly string[] => [...names, ...(image === undefined ? [] : [imageName(image)])];
@@ -113,14 +113,14 @@ export const isElixirVariable = (name: string): boolean =>
 
 export const runsElixir = ({ variables }: Container): boolean => [...variables.keys()].some(isElixirVariable);
 
-/** The containers of one platform that run the project. `isSure` unless they were chosen for lack of others. */
+/** Picks the containers of one platform that run the project. `isSure` is false if they are only a best guess. */
 export function ownContainers(
   all: readonly Container[],
   apps: readonly string[],
 ): { readonly containers: readonly Container[]; readonly isSure: boolean } {
   const candidates = all.filter(({ image, isBuiltHere }) => isBuiltHere ?? (image === undefined || !isForeignImage(image, apps)));
   const imageOf = ({ image = '' }: Container): string => imageName(image);
-  // A sidecar has the name of its workload too, so that name counts last.
+  // Match by container and image name first, because sidecars share the workload's name.
   const byContainer = ({ names, ...rest }: Container): Container => ({ ...rest, names: names.slice(-1) });
   const named = candidates.filter((each) => each.isBuiltHere || apps.some((app) => isCalled(byContainer(each), app)));
   const images = new Set(named.map(imageOf).filter((image) => /^[\w.-]+$/.test(image)));
@@ -133,13 +133,13 @@ export function ownContainers(
   return { containers: chosen ?? [], isSure: chosen?.every((each) => similar.includes(each) && runsElixir(each)) ?? false };
 }
 
-/** Resources that are applied together. */
+/** A set of Kubernetes resources that are applied together. */
 export interface Bundle {
   readonly environment: string;
   readonly resources: readonly Data[];
-  /** Something that may change them. */
+  /** An unevaluated patch or template that may change the resources. */
   readonly unread?: Unread;
-  /** They are rendered from a chart, whose values can be set at install time. */
+  /** Whether the resources come from a Helm chart, whose values can be overridden at install time. */
   readonly isChart?: true;
 }
 

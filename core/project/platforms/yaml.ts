@@ -1,4 +1,4 @@
-/** One YAML file on its own → how many instances it runs, and the release settings that are written in it. */
+/** Reads replica counts and release settings from a single YAML file, without Helm or Kustomize. */
 import type { Range } from '../../text/positions';
 import type { ReadProblem } from '../../text/problem';
 import { isForTrial } from '../manifests';
@@ -13,11 +13,11 @@ export interface Workload {
   /** `Deployment`, `StatefulSet`, `HorizontalPodAutoscaler`, `compose` or `fly`. */
   readonly kind: string;
   readonly name?: string;
-  /** Images of its containers; none where it is built here or they are not known. */
+  /** The container images. Empty if they are unknown or built from source by Compose. */
   readonly images: readonly string[];
-  /** The release that its variables name, or `true` where they only show that it runs Elixir. */
+  /** The release named by `RELEASE_NAME` or `RELEASE_NODE`, or `true` if the variables only show that the workload runs Elixir. */
   readonly release?: string | boolean;
-  /** The number. */
+  /** The source range of `count`. */
   readonly range: Range;
 }
 
@@ -32,14 +32,14 @@ const nothing: DeploymentFacts = { workloads: [], settings: [] };
 
 const telling = /replicas|Replicas|scale["' ]*:|RELEASE_|ERL_|DNS_CLUSTER_QUERY/;
 
-/** Whether YAML would say something about the deployment, and is too long to be read. */
+/** Whether a YAML file looks relevant to the deployment, but exceeds the size limit for parsing. */
 export function isTooLongYaml(path: string, text: string): boolean {
   return text.length > textLimit && /\.ya?ml$/i.test(path) && telling.test(text);
 }
 
 /** Reads a YAML file that may hold Kubernetes manifests or compose services. */
 export function readYaml(text: string, path = ''): DeploymentFacts {
-  // A small manifest is parsed anyway, for its syntax errors.
+  // Parse a small manifest even without relevant keys, to report its syntax errors.
   const isSmallManifest = text.length < 10_000 && /^(?:apiVersion|services):/m.test(text);
   if (text.length > textLimit || !(isSmallManifest || telling.test(text))) return nothing;
   const to: Collector = { text, workloads: [], settings: [], seen: new Set() };
@@ -55,7 +55,7 @@ interface Collector {
   readonly text: string;
   readonly workloads: Workload[];
   readonly settings: ReleaseSetting[];
-  /** What is already read: through aliases, several services can share variables. */
+  /** The nodes and variables already collected. YAML aliases let several services share them. */
   readonly seen: Set<string | Data>;
 }
 
@@ -66,7 +66,7 @@ function manifest(to: Collector, root: Data): void {
     const target = textAt(root, 'spec', 'scaleTargetRef', 'name') ?? name;
     for (const key of ['minReplicas', 'maxReplicas']) addWorkload(to, at(root, 'spec', key), { kind, images: [] }, target);
   }
-  // Pods get these through `envFrom`, often from another file and under a name that Helm or Kustomize generates.
+  // Count every ConfigMap: pods load them through `envFrom`, often from another file and under a generated name.
   if (kind === 'ConfigMap') environment(to, at(root, 'data'));
   const containers = itemsAt(podSpecOf(root), 'containers');
   const images = containers.flatMap((container) => textAt(container, 'image') ?? []);
@@ -109,7 +109,7 @@ function environment(to: Collector, data: Data | undefined): void {
     const id = `${name} ${range.start}`;
     if (to.seen.has(id)) continue;
     to.seen.add(id);
-    // What a template puts in is not known: it stands as written.
+    // A templated value is unknown, so keep its source text.
     const written = to.text.slice(range.start, range.end);
     const isFilledIn = written.includes('{{') || value.scalar === '\uE000';
     to.settings.push(...variableSettings(name, isFilledIn ? written : String(value.scalar).trimEnd(), place.range, to.text, range));
@@ -117,8 +117,8 @@ function environment(to: Collector, data: Data | undefined): void {
 }
 
 /**
- * The workloads that may run the project, whose applications and releases have these names. One instance turns off the cluster rules, so it counts
- * only where the files show that it is this program, in production.
+ * Returns the workloads that may run the project. `names` lists its applications and releases. A single replica disables the cluster rules,
+ * so such a workload counts only if it is clearly this project's, in production.
  */
 export function ownWorkloads<Found extends Workload & { readonly path: string }>(
   all: readonly Found[],
@@ -127,7 +127,7 @@ export function ownWorkloads<Found extends Workload & { readonly path: string }>
   const candidates = all.filter(({ images }) => images.length === 0 || !images.every((image) => isForeignImage(image, names)));
   const called = candidates.filter((each) => namesOf(each).some((name) => names.some((own) => dashed(name) === dashed(own))));
   const ownImages = new Set(called.flatMap(({ images }) => images.map(imageName)).filter((image) => !isForeignImage(image, names)));
-  // An image that is a placeholder is filled in by the pipeline that builds it.
+  // A placeholder image, such as `$IMAGE`, is presumably filled in by this project's build pipeline.
   const isOwn = (each: Found): boolean =>
     called.includes(each) ||
     each.release === true ||
@@ -143,6 +143,6 @@ export function ownWorkloads<Found extends Workload & { readonly path: string }>
 const namesOf = ({ name, release, images }: Workload): readonly string[] =>
   [name, release, ...images.map(imageName)].filter((each) => typeof each === 'string');
 
-/** Whether the workload or one of its images is called like an application of this project. */
+/** Whether the workload, its release or one of its images is named after an application of this project. */
 export const isNamedLike = (workload: Workload, apps: readonly string[]): boolean =>
   namesOf(workload).some((name) => apps.some((app) => sameName(name, app)));

@@ -1,4 +1,4 @@
-/** What a `start_link` answers when another process has the name already. */
+/** Determines what a `start_link` returns when its name is already registered. */
 
 import { alreadyStarted, outcomesOf } from '../../analysis/solver/outcomes';
 import { usesVariableBoundIn } from '../../analysis/values/bindings';
@@ -9,11 +9,14 @@ import { type Call, type Expr, isAtom, tupleItems } from '../../elixir/ir';
 /** `error`: the start fails; `foreign`: `{:ok, pid}` with the pid of the other process; `ignore`: `:ignore`. */
 export interface TakenAnswer {
   readonly kind: 'error' | 'foreign' | 'ignore';
-  /** What is answered. */
+  /** The returned expression. */
   readonly at: Expr;
 }
 
-/** What the function answers when `start` fails because the name is taken; undefined where it is none of these, or not known. */
+/**
+ * Classifies what the enclosing function returns when `start` fails with `:already_started`. Returns undefined if that is unknown or fits
+ * no single kind.
+ */
 export function answerWhenTaken(file: FileFacts, start: Call): TakenAnswer | undefined {
   const outcomes = outcomesOf(file, start, alreadyStarted);
   const fails = outcomes.some(({ kind }) => kind === 'returned' || kind === 'unmatched');

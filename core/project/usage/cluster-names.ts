@@ -1,4 +1,4 @@
-/** Names that processes take in the whole cluster: who registers them, and who looks them up. */
+/** Finds where cluster-wide process names are registered and looked up. */
 
 import { defineFlow } from '../../analysis/solver/flow';
 import { described, perModule } from '../../analysis/summaries/descriptions';
@@ -39,9 +39,9 @@ import { answerWhenTaken, type TakenAnswer } from './already-started';
 
 /** A name such as `{:global, name}` or `{:via, Horde.Registry, {registry, name}}`. */
 export interface ClusterName {
-  /** `:global`, `Horde.Registry`, `Swarm`, `:syn`. */
+  /** The registry module, such as `:global`, `Horde.Registry`, `Swarm` or `:syn`. */
   readonly registry: string;
-  /** What is registered there, and the whole tuple. Where another module makes the name, both are the call of its function. */
+  /** `term` is the registered key, and `at` the whole name tuple. If another module builds the name, both are the call to that module. */
   readonly term: Expr;
   readonly at: Expr;
   readonly made?: MadeName;
@@ -49,14 +49,14 @@ export interface ClusterName {
   readonly isConditional?: boolean;
 }
 
-/** A name that another file makes, with the place of its tuple. */
+/** A name built in another file, with the location of its tuple. */
 interface MadeName extends Place {
   readonly registry: string;
   readonly shared: ReturnType<typeof isSharedName>;
   readonly isOfThisNode: boolean;
 }
 
-/** The name of a process in the whole cluster that the expression is, also through a variable, attribute or function of the module. */
+/** Returns the cluster-wide name that the expression evaluates to, following the module's variables, attributes and functions. */
 export function clusterNameOf(file: FileFacts, e: Expr): ClusterName | undefined {
   const at = definitionOf(file, optionDefault(definitionOf(file, e)) ?? e);
   return at.kind === 'tuple' ? writtenName(at) : undefined;
@@ -72,7 +72,7 @@ const names: Flow<Omit<MadeName, keyof Place>> = {
 const ownNames = defineFlow('own process names', { ...names, crosses: ['result'], stopAt: (file, e) => !!parameterAt(file, e) });
 const givenNames = defineFlow('given process names', { ...names, crosses: ['result', 'caller', 'argument'] });
 
-/** The cluster-wide name that the expression may be, through branches and other files; not one that a caller passes. */
+/** Like `clusterNameOf`, but also follows branches and calls into other files. Does not follow parameters to their callers. */
 export function nameBehind(file: FileFacts, e: Expr, project?: ProjectFacts): ClusterName | undefined {
   const { sources, ends } = ownNames.into(file, e, project?.code);
   if (!sources[0]) return undefined;
@@ -81,7 +81,7 @@ export function nameBehind(file: FileFacts, e: Expr, project?: ProjectFacts): Cl
   return name && { ...name, isConditional: ends.has('literal') };
 }
 
-/** Whether the name holds something that no other node has. */
+/** Whether the name contains a node-specific value: `node()`, `self()` or a reference. */
 export function isOfThisNode(file: FileFacts, { term, made }: ClusterName): boolean {
   return made?.isOfThisNode ?? containedIn(file, term).some((part) => mayComeFrom(file, part, 'this-node', 'self', 'reference'));
 }
@@ -102,7 +102,7 @@ const starters = [
   ...modulesThat('starts child'),
 ];
 
-/** The name that a call like `GenServer.start_link(module, argument, name: …)` gives its process, where it is one of the whole cluster. */
+/** Returns the name passed to a call like `GenServer.start_link(module, argument, name: …)`, if it is cluster-wide. */
 export function nameOfStart(file: FileFacts, call: Call, project?: ProjectFacts): ClusterName | undefined {
   const name = nameGivenBy(file, call);
   return name && nameBehind(file, name, project);
@@ -116,7 +116,7 @@ function nameGivenBy(file: FileFacts, call: Call): Expr | undefined {
   return last && optionsIn(file, last).get('name');
 }
 
-/** Where the name is written that `start_link` of a module gives its process in the whole cluster. */
+/** Returns the cluster-wide name that a module's `start_link` registers, with its location. */
 export function placeOfClusterName(file: FileFacts, code: Code, module: string): MadeName | undefined {
   const [name] = (described(file, code, module, startNamesIn) ?? []).flatMap(({ path, id }) => ownNames.at(code, path, id));
   return name && { ...name.found, ...name.at };
@@ -130,17 +130,17 @@ const startNamesIn = (file: FileFacts) =>
     }),
   );
 
-/** A `start_link` that gives its process a name in the whole cluster. */
+/** A `start_link` function that registers its process under a cluster-wide name. */
 export interface NamedStart {
   readonly clause: FunctionClause;
-  /** `GenServer.start_link(…)`. */
+  /** The call that starts the process, such as `GenServer.start_link(…)`. */
   readonly call: Call;
   readonly name: ClusterName;
-  /** What `start_link` answers where another process has the name, unless it is dealt with. */
+  /** The result of `start_link` if the name is already registered. Absent if it is unknown or handled in another way. */
   readonly taken?: TakenAnswer;
 }
 
-/** The named starts of the file's modules, in the order of the text. */
+/** Returns the file's `start_link` functions that register a cluster-wide name, in source order. */
 export function namedStartsIn(file: FileFacts, project?: ProjectFacts): readonly NamedStart[] {
   const found: NamedStart[] = [];
   for (const call of [...file.calls.values()].flat()) {
@@ -152,7 +152,10 @@ export function namedStartsIn(file: FileFacts, project?: ProjectFacts): readonly
   return found.sort((a, b) => a.call.range.start - b.call.range.start);
 }
 
-/** Whether the name is the same on every node: it is made of constants and settings; `given`: also of what the caller passes. */
+/**
+ * Returns `same` if the name consists of constants and settings, and so is equal on every node. Returns `given` if it also depends on the
+ * caller's input, and undefined otherwise.
+ */
 export function isSharedName(file: FileFacts, term: Expr): 'same' | 'given' | undefined {
   let shared: 'same' | 'given' = 'same';
   for (const part of containedIn(file, term)) {
@@ -165,7 +168,7 @@ export function isSharedName(file: FileFacts, term: Expr): 'same' | 'given' | un
   return shared;
 }
 
-/** The same of a whole name, which a function of another file may make of what it is given here. */
+/** Like `nameSharingOf`, for a `ClusterName`. If a function in another file builds the name, also checks the arguments passed to it. */
 export function isSharedClusterName(file: FileFacts, { term, made }: ClusterName): 'same' | 'given' | undefined {
   const shared = made ? made.shared : isSharedName(file, term);
   if (!made || term.kind !== 'call' || shared !== 'given') return shared;
@@ -174,21 +177,21 @@ export function isSharedClusterName(file: FileFacts, { term, made }: ClusterName
   return given.every((each) => each === 'same') ? 'same' : 'given';
 }
 
-/** A call that registers a process under a name of the whole cluster. */
+/** A call that registers a process under a cluster-wide name. */
 export interface Registration {
   readonly call: Call;
   readonly registry: string;
   readonly name: Expr;
-  /** The process; absent where it is the one that calls. */
+  /** The registered process. Absent if the caller registers itself. */
   readonly process?: Expr;
-  /** What decides which of two processes of one name stays. */
+  /** The function that resolves name conflicts. */
   readonly resolver?: Expr;
 }
 
 /** Every function that registers a name, for triggers. */
 export const registrars = functionsThat('registers name');
 
-/** Registrations of the file, in the order of the text; not those that a `name:` option makes. */
+/** Returns the file's explicit registration calls in source order. Excludes `name:` options. */
 export function registrationsIn(file: FileFacts, within?: ModuleDef, project?: ProjectFacts): readonly Registration[] {
   return callsTo(file, registrars, within).flatMap((call): Registration[] => {
     const [name, process, resolver] = (['name', 'process', 'resolver'] as const).map((part) =>
@@ -198,13 +201,13 @@ export function registrationsIn(file: FileFacts, within?: ModuleDef, project?: P
   });
 }
 
-/** The call that starts the process which a registration names. */
+/** Returns the `start…` or `spawn…` call that created the registered process. */
 export function starterOf(file: FileFacts, registration: Call): Call | undefined {
   const call = callBehind(file, argumentOf(registration, 'process'));
   return call && /^(?:start|spawn)/.test(call.name) ? call : undefined;
 }
 
-/** Where the process that runs the module gets a name in the whole cluster: it registers itself, or `start_link` names it. */
+/** Returns where the module's own process gets a cluster-wide name, by registering itself or through `start_link`. */
 export function ownRegistration(file: FileFacts, module: ModuleDef, project?: ProjectFacts): OwnRegistration | undefined {
   return memoIn(ownRegistrations(module), project ?? module, () => findOwnRegistration(file, module, project));
 }
@@ -214,7 +217,7 @@ interface OwnRegistration {
   readonly at: Expr;
 }
 
-/** By project; without one, by the module itself. */
+/** A per-module cache keyed by project. The module itself is the key if there is no project. */
 const ownRegistrations = onceFor((_: ModuleDef) => new WeakMap<object, Memo<OwnRegistration | undefined>>());
 
 function findOwnRegistration(file: FileFacts, module: ModuleDef, project: ProjectFacts | undefined): OwnRegistration | undefined {
@@ -232,20 +235,19 @@ function findOwnRegistration(file: FileFacts, module: ModuleDef, project: Projec
   return undefined;
 }
 
-/** A search for the process that has a name in the whole cluster. */
+/** A call that looks up a process by its cluster-wide name. */
 export interface Lookup {
   readonly call: Call;
   readonly registry: string;
-  /** The name that is looked for. */
   readonly name: Expr | undefined;
-  /** How the answer says that there is none. */
+  /** The result for an unregistered name: `:undefined`, `nil` or `[]`. */
   readonly absent: 'undefined' | 'nil' | 'empty';
 }
 
 /** Every function that looks a name up, for triggers. */
 export const lookups: readonly string[] = [...functionsWhere(({ absent }) => absent !== undefined), 'GenServer.whereis/1'];
 
-/** The search in the whole cluster that the call makes. */
+/** Parses a call as a cluster-wide name lookup, or returns undefined if it is not one. */
 export function lookupOf(file: FileFacts, call: Call): Lookup | undefined {
   const mfa = `${call.module}.${call.name}/${call.args.length}`;
   const absent = libraryFunctionOf(call)?.absent;
@@ -260,7 +262,7 @@ const asksNodeOf = onceFor(
   (clause: FunctionClause, file: FileFacts) => callsTo(file, ['Kernel.node/1', ':erlang.node/1'], clause).length > 0,
 );
 
-/** Whether the function of `e` asks, anywhere, on which node a process is: then it tells processes of this node from others. */
+/** Whether the function clause around `e` calls `node/1`, which suggests that it distinguishes local from remote processes. */
 export function tellsNodesApart(file: FileFacts, e: Expr): boolean {
   const clause = functionClauseOf(file, e);
   return clause !== undefined && asksNodeOf(clause, file);

@@ -1,4 +1,4 @@
-/** Where node discovery stands in the supervision tree: what starts before it, and what after. */
+/** Determines which children start before and after node discovery in the supervision tree. */
 
 import { callSiteOf, depth, searchFor } from '../../analysis/calls/call-graph';
 import { type Makeup, makeupOf, merged } from '../../analysis/calls/value-composition';
@@ -14,7 +14,7 @@ import { orderOf, specOf } from '../start-order';
 
 const discoveryChildren: readonly string[] = [supervisor, dnsClusterChild];
 
-/** The calls that are given a list of children. */
+/** Returns the calls that pass a child list to a supervisor. */
 export const supervisorCallsIn = (file: FileFacts): readonly Call[] => callsTo(file, ['Supervisor.start_link/2', 'Supervisor.init/2']);
 
 function childMakeupIn(file: FileFacts): readonly Makeup[] {
@@ -48,7 +48,7 @@ export function precedesDiscoveryIn(code: Code, order: readonly string[], child:
   return own < 0 || discovery < 0 || own === discovery ? undefined : own < discovery;
 }
 
-/** Whether a child starts before discovery, by the nearest supervisor above both; undefined where that is not known. */
+/** Whether a child starts before discovery under their nearest common supervisor. Returns undefined if that is unknown. */
 export function startsBeforeDiscovery(project: ProjectFacts, child: string, hops = depth): boolean | undefined {
   const [place] = project.children.get(child) ?? [];
   if (place?.supervisor === undefined || hops === 0) return undefined;
@@ -74,7 +74,7 @@ const connects = (name: string): boolean =>
 
 const connecting = searchFor(/connect|ping|world|start_link|start_child/, (_code, { calls }) => connects(calls));
 
-/** Whether nodes may be connected after the call. A supervisor counts: it may have started discovery. */
+/** Whether the call may connect nodes. Starting a supervisor or child counts, since that may start discovery. */
 export function mayConnect(code: Code, file: FileFacts, call: Call): boolean {
   const sites = [call, ...call.args.filter((arg) => arg.kind === 'capture')].flatMap((each) => callSiteOf(file, each) ?? []);
   return sites.some((site) => connecting(code, site) !== undefined);

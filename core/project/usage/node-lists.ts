@@ -1,4 +1,4 @@
-/** Lists of visible nodes that stand where a configured list belongs. */
+/** Finds the expression to edit when code uses the visible nodes but should use a configured list. */
 
 import { visibleListBehind } from '../../analysis/nodes/visible-nodes';
 import { calledFunction, definitionOf, localCallsOf } from '../../analysis/values/data-flow';
@@ -6,7 +6,10 @@ import { usesOfValue } from '../../analysis/values/result-branches';
 import { type FileFacts, functionClauseOf } from '../../elixir/facts';
 import type { Expr } from '../../elixir/ir';
 
-/** The expression to replace so that `list` is made of configured nodes. Undefined where other code relies on it to tell who is up. */
+/**
+ * Returns the expression to replace so that `list` holds the configured nodes. Returns undefined if other code relies on it to see which
+ * nodes are up.
+ */
 export function replaceableNodeList(file: FileFacts, list: Expr): Expr | undefined {
   const visible = visibleListBehind(file, list);
   if (!visible) return undefined;
@@ -19,7 +22,7 @@ export function replaceableNodeList(file: FileFacts, list: Expr): Expr | undefin
   const home = functionClauseOf(file, visible);
   if (!home || home === functionClauseOf(file, list) || (home.def.kind === 'defp' && localCallsOf(file, home.def).length === 1))
     return visible;
-  // The function that lists them has other callers, so only this call can be replaced.
+  // The helper that lists the nodes may have other callers, so replace this call instead of its body.
   return list.kind === 'call' && list.args.length === 0 && calledFunction(file, list) && definitionOf(file, list) === visible
     ? list
     : undefined;

@@ -7,12 +7,15 @@ import { ancestorsOf, type FileFacts, functionClauseOf } from '../../elixir/fact
 import { type Expr, isAtom, isVariable, tupleItems, type Variable } from '../../elixir/ir';
 import { clusterNameOf } from './cluster-names';
 
-/** How certain it is that a target is a process of another node: `server` is only certain where what is called takes a server. */
+/**
+ * `node`: the target addresses another node or a cluster-wide name. `server`: it is some other pair, which is `{name, node}` only if the
+ * callee expects a server reference.
+ */
 export type Remoteness = 'node' | 'server' | undefined;
 
 /**
- * `{name, node}` with a node that is one of the visible ones or is named so, or a name of the whole cluster: `node`; any other pair: `server`. Also
- * for a parameter to which some call of the file passes such a target.
+ * Returns `node` for a cluster-wide name, or for `{name, node}` where the second item comes from the node list or looks like a node.
+ * Returns `server` for other pairs that may be remote. Follows parameters to the calls in the file.
  */
 export const remotenessOf = (file: FileFacts, e: Expr): Remoteness => traceBack(file, targets, [[e, []]]).sources[0]?.found;
 
@@ -38,7 +41,7 @@ function remotenessOfPair(file: FileFacts, name: Expr, node: Expr): Remoteness {
   return /(?:^|_)node$/.test(written) ? 'node' : 'server';
 }
 
-/** What the calls of the file pass for a parameter of a function that a macro such as `defun` defines. */
+/** Returns the arguments that the file's calls pass for a parameter of a function defined by a custom macro such as `defun`. */
 function passedAs(file: FileFacts, parameter: Variable): readonly (Expr | undefined)[] {
   const macro = [...ancestorsOf(file, parameter)].find((e) => e.kind === 'call' && e.blocks && e.name.startsWith('def'));
   const head = macro?.kind === 'call' && macro.args[0] ? plain(macro.args[0]) : undefined;
@@ -48,7 +51,7 @@ function passedAs(file: FileFacts, parameter: Variable): readonly (Expr | undefi
   return calls.flatMap(({ args }) => (args.length === head.args.length ? [args[index]] : []));
 }
 
-/** Without the type in `name :: type`, the guard and the default. */
+/** Strips `:: type`, `when` guards and `\\` defaults from a function head or parameter. */
 function plain(e: Expr): Expr {
   return e.kind === 'binary' && /^(?:::|when|\\\\)$/.test(e.operator) ? plain(e.left) : e;
 }

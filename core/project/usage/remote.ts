@@ -1,4 +1,4 @@
-/** Calls to other nodes: how long they wait, and who makes them. */
+/** Helpers for remote calls: their timeouts, their target, and the kind of code that makes them. */
 
 import { bindingOf } from '../../analysis/values/bindings';
 import { definitionOf } from '../../analysis/values/data-flow';
@@ -8,10 +8,10 @@ import type { Call, Expr } from '../../elixir/ir';
 import { argumentOf, functionsWhere, libraryFunctionOf } from '../../libraries/functions';
 import type { ProjectContext } from '../project';
 
-/** Functions that wait for ever unless they are told how long. */
+/** Remote call functions that wait forever unless given a timeout. */
 export const endless = functionsWhere(({ endless }) => endless);
 
-/** Calls that wait without limit for an answer of another node. */
+/** Returns the remote calls that wait for a reply without a timeout. */
 export function endlessCalls(file: FileFacts): readonly Call[] {
   return callsTo(file, endless).filter((call) => {
     const known = libraryFunctionOf(call);
@@ -24,7 +24,7 @@ export function endlessCalls(file: FileFacts): readonly Call[] {
   });
 }
 
-/** The map of options of a call, where it is written out and has no `timeout`. */
+/** Returns the call's options if they are a map literal without a `timeout` key. */
 export function optionsWithoutTimeout(file: FileFacts, call: Call): Expr | undefined {
   const last = libraryFunctionOf(call)?.timeoutInOptions?.includes(call.args.length) ? call.args.at(-1) : undefined;
   const options = last && definitionOf(file, last);
@@ -32,22 +32,22 @@ export function optionsWithoutTimeout(file: FileFacts, call: Call): Expr | undef
   return options.pairs.every(({ key }) => key.kind === 'atom' && key.value !== 'timeout') ? options : undefined;
 }
 
-/** Whether the node that is called is certainly this node itself: not only in one branch, or for some callers. */
+/** Whether the target of a remote call is the local node in every branch and for every caller. */
 export function isLocal(file: FileFacts, call: Call): boolean {
   const target = argumentOf(call, 'node') ?? call.args[0];
   return target !== undefined && isThisNode(bindingOf(file, target)?.at ?? target, file, target);
 }
 
-/** Asked once for all uses of a variable, as a parameter is traced to every caller. */
+/** Cached per variable binding, because tracing a parameter visits every caller. */
 const isThisNode = onceFor((_origin: Expr, file: FileFacts, use: Expr) => comesOnlyFrom(file, use, 'this-node'));
 
-/** Code that a person runs and watches: helpers of IEx, Mix tasks, command lines. */
+/** Whether the code is run interactively, judging by its module name: an IEx helper, a Mix task or a CLI. */
 export function isInteractive(file: FileFacts, e: Expr): boolean {
   const segments = moduleOf(file, e)?.name.split('.') ?? [];
   return segments[0] === 'IEx' || segments[0] === 'Mix' || segments.some((s) => s === 'CLI' || s === 'IEx' || s === 'Console');
 }
 
-/** Whether the code is the user's own wrapper of remote calls. */
+/** Whether `e` is inside one of the functions configured as `rpcWrappers`. */
 export function isWrapper(file: FileFacts, e: Expr, context: ProjectContext): boolean {
   const def = functionClauseOf(file, e)?.def;
   return def !== undefined && context.rpcWrappers.includes(`${def.module.name}.${def.name}`);

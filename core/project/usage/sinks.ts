@@ -8,9 +8,9 @@ import { writtenName } from './cluster-names';
 
 export interface Sink {
   readonly call: Call;
-  /** "is written to Mnesia", for messages. */
+  /** A phrase for messages, such as "is written to Mnesia". */
   readonly what: string;
-  /** The arguments that leave. */
+  /** The arguments that leave the VM. */
   readonly data: readonly Expr[];
 }
 
@@ -37,14 +37,17 @@ function sinkOf(file: FileFacts, call: Call, versions: Versions | undefined): Si
   if (does === 'tells all nodes') return { call, what: 'is broadcast to other nodes', data };
   if (does === 'runs on other nodes' && (runs ?? value) !== undefined) {
     const what = node === undefined ? 'is sent to other nodes' : 'is sent to another node';
-    // `:rpc.multicall` may come without its nodes.
+    // `:rpc.multicall` may omit its node list, which shifts the arguments, so include every list literal too.
     return { call, what, data: runs === undefined ? data : call.args.filter((arg, at) => at === runs + 2 || arg.kind === 'list') };
   }
   const isSent = (does === 'sends' || does === 'calls a server') && isRemoteTarget(file, call.args[0]);
   return isSent ? { call, what: 'is sent to another node', data: call.args.slice(1, 2) } : undefined;
 }
 
-/** `{name, node}`, `{:global, name}` unless the name is made of a process, or `{:via, module, name}` of a registry that spans nodes. */
+/**
+ * Whether the expression is `{name, node}`, a `:via` tuple of a cluster-wide registry, or a `{:global, name}` that contains no `self()` or
+ * reference.
+ */
 export function isRemoteTarget(file: FileFacts, e: Expr | undefined): boolean {
   if (e?.kind !== 'tuple') return false;
   const [first, second] = e.items;

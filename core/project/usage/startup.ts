@@ -1,4 +1,4 @@
-/** What runs while a node or a process starts. */
+/** Detects code that runs during application or process startup. */
 
 import { type CallSite, callSiteOf } from '../../analysis/calls/call-graph';
 import { someWayTo } from '../../analysis/solver/ways';
@@ -8,11 +8,11 @@ import type { FileFacts } from '../../elixir/facts';
 import type { Call } from '../../elixir/ir';
 import type { ProjectContext } from '../project';
 
-/** Undefined outside of callbacks. */
+/** Whether the call is directly in a startup callback. Returns undefined if the enclosing function is not a callback. */
 export const isAtStart = ({ function: { callback } }: CallSite): boolean | undefined =>
   callback === undefined ? undefined : /^Application\.start\/2$|\.(?:init\/1|handle_continue\/2)$/.test(callback);
 
-/** The `start/2` of an application, the `init/1` or the `handle_continue/2` that leads to the code, also through a task. */
+/** Returns an `Application.start/2`, `init/1` or `handle_continue/2` callback that reaches the call, possibly through a task. */
 export function startCallbackOf(file: FileFacts, call: Call, { project }: ProjectContext): Summary | undefined {
   const site = callSiteOf(file, call);
   return site && someWayTo(codeAround(file, project), site, isAtStart)?.function;

@@ -1,4 +1,4 @@
-/** How the nodes find each other, and what suits their number and their network. */
+/** The "Clustering strategy" answer: how nodes discover each other, with advice for the cluster's size and network. */
 
 import { fullMeshLimit, meshConnections } from '../../libraries/erlang';
 import { packageOf } from '../../libraries/functions';
@@ -55,11 +55,14 @@ function notClustered({ evidence, declared, signs, replicas }: ReviewedCluster):
 export const transportOf = ({ libraries }: ReviewedCluster): string | undefined =>
   libraries.flatMap(({ name }) => packageOf(name)?.transport ?? [])[0];
 
-/** Every generated Phoenix application has `dns_cluster`, and a `:global` name also works on one node. */
+/**
+ * Whether the only sign of a cluster is weak: every generated Phoenix application has `dns_cluster`, and a `:global` name also works on one
+ * node.
+ */
 const isPossible = ({ signs: [only, other], discovery }: ReviewedCluster): boolean =>
   !other && (only?.what === '{:global, name}' || (only?.what === dnsClusterPackage && discovery.every(({ state }) => state !== 'started')));
 
-/** Whether the files leave open that nodes are ever connected. */
+/** Whether the files fail to show that the nodes ever connect. */
 export const mayRunAlone = (cluster: ReviewedCluster): boolean =>
   cluster.evidence !== 'signs' ||
   cluster.package !== undefined ||
@@ -122,11 +125,11 @@ function clustered(cluster: ReviewedCluster): Told {
   ];
 }
 
-/** Whether more nodes than a full mesh suits may run in one. */
+/** Whether the cluster is a full mesh that may exceed `fullMeshLimit` nodes. */
 export const outgrowsMesh = (cluster: ReviewedCluster): boolean =>
   (cluster.scale?.most ?? 0) > fullMeshLimit && !cluster.notMeshed && transportOf(cluster) === undefined;
 
-/** `3 nodes`, `2 to 10 nodes`, `At least 2 nodes`. */
+/** Formats the cluster size: `3 nodes`, `2 to 10 nodes` or `At least 2 nodes`. */
 export function scaleText({ least, most, isOpen, where }: NonNullable<ReviewedCluster['scale']>): string {
   return `${isOpen ? 'At least ' : ''}${least === most || isOpen ? most : `${least} to ${most}`} ${most === 1 ? 'node' : 'nodes'}${where ? ` ${where}` : ''}`;
 }

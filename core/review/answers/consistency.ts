@@ -1,4 +1,4 @@
-/** What keeps each component consistent. */
+/** The "Consistency model" answer: the guarantee that each component gives. */
 
 import type { Consistency } from '../../libraries/part';
 import { unawaitedCommands } from '../../libraries/ra';
@@ -46,7 +46,7 @@ export function consistency(facts: ReviewFacts, isAnyUnused: boolean): Answer {
       : names[0] && `${names[0]}, for the components found.`;
   const none = `${isAnyUnused ? 'a use of ' : ''}replicated state or a shared database in a known library or pattern.`;
   const gap = gapOf(facts);
-  // A library behind a dependency may hold most of the state, so the answer does not open with the model of the rest.
+  // A library wrapped by a dependency may hold most of the state, so lead with that caveat.
   const summary = facts.scope.wrappers.some((wrapper) => mayHoldState(wrapper) && !wrapper.isPresumed)
     ? `${gap}${found ? ` Otherwise ${continued(found)}` : ''}`
     : `${found ?? `Unknown: did not find ${none}`} ${gap}`.trim();

@@ -1,4 +1,4 @@
-/** What the loss of nodes, a partition, lost packets and a clock jump do. */
+/** The "Failure modes" answer: the effects of node loss, partitions, packet loss and clock jumps. */
 
 import { nodeDownSeconds } from '../../libraries/erlang';
 import { counted } from '../../text/words';

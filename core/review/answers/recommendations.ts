@@ -1,4 +1,4 @@
-/** What to do first. That the rules report nothing is stated as just that. */
+/** The "Recommendations" answer. It never presents a lack of findings as proof that the project is safe. */
 
 import { fullMeshLimit } from '../../libraries/erlang';
 import { continued, counted } from '../../text/words';
@@ -11,7 +11,7 @@ import { hazardsIn, isTold } from './split-brain';
 
 export interface SortedFindings {
   readonly causes: readonly ReviewFinding[];
-  /** The other errors and warnings. */
+  /** The errors and warnings that are not split-brain `causes`. */
   readonly others: readonly ReviewFinding[];
   readonly minor: readonly ReviewFinding[];
 }

@@ -1,4 +1,4 @@
-/** Whether both sides of a partition can act as the only one. "Low" needs components that prevent it, and no gap. */
+/** The "Split-brain risk" answer. A "Low" rating requires majority-based components and no gap in the review's coverage. */
 
 import { groupBy } from '../../elixir/facts';
 import { continued, counted } from '../../text/words';
@@ -13,7 +13,7 @@ import { gapOf, wrapperPoints } from '../scope';
 import { type Unused, unusedTexts } from '../unused';
 import { mayHoldState } from '../wrapped';
 
-/** Rules whose findings let two nodes act as the only one. */
+/** Rules whose findings mean that two nodes can both act as the sole leader, owner or writer. */
 export const splitBrainRules: readonly string[] = [
   'bootstrap-by-sleep',
   'clock-wall-lease',
@@ -34,7 +34,7 @@ export const splitBrainRules: readonly string[] = [
 
 export const isSplitBrainCause = ({ rule }: ReviewFinding): boolean => splitBrainRules.includes(rule);
 
-/** Kinds that are a cause without any finding, and why. */
+/** The part kinds that are a high split-brain risk even without a finding, each with its explanation. */
 const hazards: Readonly<Record<string, string>> = {
   'visible-election':
     'The code picks one of the visible nodes; no quorum check was found in its file or its callers’. If that node leads, each side has a leader.',
@@ -45,13 +45,13 @@ const hazards: Readonly<Record<string, string>> = {
 export const hazardsIn = (parts: readonly ReviewedPart[]): readonly ReviewedPart[] =>
   parts.filter(({ kind, items }) => kind in hazards && items.length > 0);
 
-/** Whether findings already point to the files of a part. */
+/** Whether the part has one of the `causes` among its findings, or each of its files has one. */
 export const isTold = (part: ReviewedPart, causes: readonly ReviewFinding[]): boolean =>
   part.findings.some((finding) => causes.includes(finding)) || placesOf(part).every((at) => causes.some(({ path }) => path === at.path));
 
 const undecided = 'Unknown: only informational findings point to code that could allow two holders.';
 
-/** `possible` are findings of the same rules that are only information. `found` has the unused components too. */
+/** `possible` holds the informational findings of the split-brain rules. `found` holds all parts, including unused ones. */
 export function splitBrain(
   facts: ReviewFacts,
   causes: readonly ReviewFinding[],
@@ -129,7 +129,7 @@ export function splitBrain(
   };
 }
 
-/** What would count for the risk or the consistency model if it were used. */
+/** Lists unused components that would affect the risk or the consistency model if they were used. */
 function unusedPoints(parts: readonly ReviewedPart[]): readonly Point[] {
   return parts.flatMap(({ kind, heading, items, findings }) => {
     const consistency = reviewKinds.find(({ id }) => id === kind)?.consistency;
@@ -153,7 +153,7 @@ const guardTexts: Readonly<Record<GuardKind, string>> = {
   fencing: 'The code compares an epoch or fencing token, which may stop a former holder.',
 };
 
-/** A check that a rule reports is no defence. */
+/** Lists the code's quorum and fencing checks, except in files with a `quorum-*` finding, where the check is suspect. */
 function guardPoints({ guards }: ReviewFacts, findings: readonly ReviewFinding[]): readonly Point[] {
   const sound = guards.filter(({ path }) => !findings.some((finding) => finding.path === path && finding.rule.startsWith('quorum-')));
   return Object.entries(guardTexts).flatMap(([kind, text]) => {

@@ -1,4 +1,4 @@
-/** Cluster-wide names that a helper builds: `name: Names.dock(id)`, also through several clauses, branches and modules. */
+/** Finds cluster-wide names built by helpers, such as `name: Names.dock(id)`, across clauses, branches and modules. */
 
 import { defineOnward } from '../../analysis/solver/flow-onward';
 import { type Code, partsOf } from '../../analysis/summaries/project-code';
@@ -11,7 +11,7 @@ import { writtenName } from '../../project/usage/cluster-names';
 import { code as quoted } from '../../text/markdown';
 import type { Sighting } from './sighting';
 
-/** Each is at the tuple, where the name of a process that is started comes from it. */
+/** Returns the `:global` and `:via` tuples whose value flows into a process name. */
 export function builtNamesOf(code: Code): readonly Sighting[] {
   const words = new RegExp([String.raw`\{\s*:(?:global|via)\b`, ...registries.map((registry) => `${partsOf(registry)[0]},`)].join('|'));
   const namesProcess = (helper: string): boolean => code.callsTo(helper).some((call) => usesAsName(code, call).sinks.length > 0);
@@ -45,7 +45,10 @@ const nameTuplesIn = (file: FileFacts) =>
 
 const nameOptions = /^(?:(?:registered_|process_|server_)?name|register(?:_as)?|via)$/;
 
-/** `name: …`, `register: …`, `Keyword.put(options, :name, …)`, or the first argument of `:gen_server.start_link/4`. */
+/**
+ * Returns the process name in `name: …`, `register: …`, `Keyword.put(options, :name, …)` or the first argument of
+ * `:gen_server.start_link/4`.
+ */
 function givenName(e: Expr): Expr | undefined {
   if (e.kind === 'pair') return e.key.kind === 'atom' && nameOptions.test(e.key.value) ? e.value : undefined;
   if (e.kind !== 'call') return undefined;

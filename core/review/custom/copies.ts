@@ -1,4 +1,4 @@
-/** Caches and ETS tables that a message from another node changes: by a broadcast, or by a call on every node. */
+/** Finds caches and ETS tables that other nodes update, by a broadcast or by a remote call to every node. */
 
 import { type CallSite, calleesOf, callSitesInFunction, does, libraryOf, placeOf, stepAt } from '../../analysis/calls/call-graph';
 import { lifetimeOf } from '../../analysis/processes/entry-points';
@@ -74,7 +74,7 @@ export function copiesOf(code: Code): readonly Sighting[] {
 
 const fetching: ReadonlySet<Doing> = new Set(['runs on other nodes', 'reads rows']);
 
-/** The copies that a handler of `:nodeup` or of a repeating timer fills from their source, or exchanges with other nodes. */
+/** Returns the names of the caches that `fn` reloads or exchanges with other nodes, on `:nodeup` or on a repeating timer. */
 function resyncedBy(code: Code, fn: Summary, copies: readonly Sighting[]): readonly string[] {
   if (fn.name !== 'handle_info') return [];
   const ofModule = code.functionsOf(fn.module).flatMap(({ steps }) => steps);
@@ -121,7 +121,7 @@ const listsNodes = (code: Code, fn: Summary): boolean =>
   });
 const listing: ReadonlySet<Doing> = new Set(['lists nodes']);
 
-/** A call to one node counts where its function goes through the list of nodes. */
+/** Whether the call runs on all nodes: in a multicall, or in a remote call whose function iterates over the node list. */
 function runsOnAllNodes(code: Code, site: CallSite): boolean {
   const step = stepAt(site);
   const runners = [...step.under, ...(libraryOf(code, step)?.callback ? [step.calls] : [])].filter((name) => remote.has(name));
@@ -154,7 +154,10 @@ function sitesFannedOutBy(code: Code, wrapper: Summary): readonly CallSite[] {
 const listening: ReadonlySet<Doing> = new Set(['listens']);
 const telling: ReadonlySet<Doing> = new Set(['tells all nodes']);
 
-/** The calls of a callback that run on a message which another node may have sent. A page or a channel is not on every node. */
+/**
+ * Returns a callback's calls that handle a message that may come from another node. Skips short-lived processes such as LiveViews and
+ * channels, which do not run on every node.
+ */
 function heardSites(code: Code, fn: Summary): readonly CallSite[] {
   if (!/^handle_(?:info|cast)$/.test(fn.name) || lifetimeOf({ kind: 'callback', function: fn, through: [] }) !== undefined) return [];
   const siblings = code.functionsOf(fn.module);
@@ -173,7 +176,10 @@ function heardSites(code: Code, fn: Summary): readonly CallSite[] {
   return callSitesInFunction(fn).filter((site) => heard[stepAt(site).clause]);
 }
 
-/** The clauses of `handle_info/2` for a struct, a map, `{Module, …}` or any message. A tuple without a tag is the reply of a task or a port. */
+/**
+ * Returns `"Module index"` for each `handle_info/2` clause that matches a non-tuple or `{Module, …}`. Untagged tuples are excluded, since
+ * they are replies from tasks or ports.
+ */
 const openClausesIn = (file: FileFacts): readonly string[] =>
   file.modules.flatMap((module) =>
     (findFunction(module, 'handle_info', 2)?.clauses ?? []).flatMap(({ clause }, index) =>
@@ -184,7 +190,7 @@ const openClausesIn = (file: FileFacts): readonly string[] =>
 const leavesNode = (code: Code, fn: Summary, step: Step): boolean =>
   /\.(?:broadcast|publish)/.test(step.calls) || does(code, step, telling) || (isSend(step) && sendsToPeers(code, fn));
 
-/** To `{name, node}`, or to something that is computed: not to `self()` or a local name. */
+/** Whether the step sends a message that may leave the node: to `{name, node}` or a computed target, not to `self()` or a local name. */
 const isSend = ({ calls, args: [to] }: Step): boolean =>
   /\.[as]bcast$/.test(calls) ||
   (/\.(?:send|cast)$/.test(calls) && (to?.size === 2 || (to?.from.some((source) => source !== 'Kernel.self') ?? false)));
@@ -194,7 +200,7 @@ const sendsToPeers = (code: Code, fn: Summary): boolean =>
     fn.steps.some(({ calls }) => toMany.test(calls) || libraryFunctions.get(calls)?.visible !== undefined),
   ) || listsNodes(code, fn);
 
-/** Functions that are followed from the message to the change. */
+/** The maximum call depth to follow from a message handler to the cache update. */
 const hops = 3;
 
 function changesFrom(code: Code, start: CallSite, how: string): readonly Sighting[] {
@@ -213,13 +219,13 @@ function sitesReachedFrom(code: Code, first: readonly CallSite[]): readonly Call
   return [...reached];
 }
 
-/** Of a server's callback, only the clauses for the message that is sent. */
+/** Whether the call site is reachable by the sent message. In a server callback, only clauses with a matching tag or with none are. */
 function takesMessage(site: CallSite, { args }: Step): boolean {
   const tag = site.function.callback === undefined ? undefined : site.function.heads[stepAt(site).clause]?.[0];
   return tag === undefined || args.some(({ constant }) => constant === tag);
 }
 
-/** The name of the cache that a call changes. Filling it after a miss is no update. */
+/** Returns the display name of the cache that a call updates. Filling a cache after a miss does not count. */
 function changedBy(code: Code, site: CallSite, start: CallSite): string | undefined {
   const { calls } = stepAt(site);
   const known = libraryOf(code, stepAt(site));

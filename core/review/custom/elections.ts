@@ -1,4 +1,4 @@
-/** Code that chooses a leader or an owner among the nodes that are visible now. */
+/** Finds code that picks a leader or an owner from the currently visible nodes. */
 
 import { namesQuorum, quorumComparisonsIn } from '../../analysis/nodes/quorum';
 import type { Code } from '../../analysis/summaries/project-code';
@@ -74,7 +74,7 @@ const picking = /^(?:Kernel\.hd|List\.(?:first|last)|Enum\.(?:m(?:in|ax)(?:_by)?
 const isHash = (e: Expr): boolean => e.kind === 'call' && /hash|crc32|md5/i.test(e.name);
 const isRingUpdate = (e: Expr): boolean => e.kind === 'call' && /Ring/.test(e.module ?? '') && /^(?:add|set)_nodes?$/.test(e.name);
 
-/** The collection of which an expression takes one element by its order, or puts all on a hash ring. */
+/** Returns the collection that the expression picks one element from, by position or order, or adds to a hash ring. */
 function collectionOf(file: FileFacts, e: Expr): Expr | undefined {
   if (e.kind === 'match') return e.pattern.kind === 'list' && e.pattern.tail ? e.value : undefined;
   if (e.kind === 'case') return e.clauses.some(({ patterns: [head] }) => head?.kind === 'list' && head.tail) ? e.subject : undefined;
@@ -87,13 +87,13 @@ function collectionOf(file: FileFacts, e: Expr): Expr | undefined {
 const isThisNode = (file: FileFacts, e: Expr): boolean =>
   originsOf(file, e.kind === 'unary' ? e.operand : e).some(({ kind }) => kind === 'this-node' || kind === 'self');
 
-/** `&(node() <= &1)` */
+/** Whether the predicate ranks the local node against another, as in `&(node() <= &1)`. */
 const ordersThisNode = (file: FileFacts, test: Expr): boolean =>
   [...descendants(test)].some(
     (e) => e.kind === 'binary' && /^[<>]=?$/.test(e.operator) && [e.left, e.right].some((side) => isThisNode(file, side)),
   );
 
-/** Whether a hash is only of constants and of the node that is being ranked, so that it always picks the same node. */
+/** Whether the hash's inputs are only constants and the node being ranked, so that it always picks the same node. */
 function hashesNoKey(file: FileFacts, hash: Expr): boolean {
   if (hash.kind !== 'call' || hash.args.length === 0) return false;
   const ranking = [...ancestorsOf(file, hash)].find((e) => e.kind === 'call' && /^(?:min|max|sort)_by$/.test(e.name));
@@ -125,7 +125,7 @@ function picksIn(file: FileFacts) {
     if (!collection || !def) return [];
     const isPattern = e.kind !== 'call';
     const parts = ingredientsOf(file, isPattern ? collection : e);
-    // Without an order, the head of the list is just some node.
+    // The head of an unsorted list is an arbitrary node, not an elected one.
     if (isPattern && !parts.some((part) => part.kind === 'call' && /^u?sort/.test(part.name))) return [];
     const holder = parentOf(file, e);
     const label = holder?.kind === 'match' ? holder.pattern : holder?.kind === 'pair' ? holder.key : undefined;
@@ -146,7 +146,7 @@ function picksIn(file: FileFacts) {
   });
 }
 
-/** What is compared with this node: by `==`, or by a pinned pattern. */
+/** Returns the expressions that are compared with the local node, by equality, a pinned pattern or a guard. */
 function comparisonsIn(file: FileFacts): readonly { readonly other: Expr }[] {
   const pinsThisNode = (pattern: Expr): boolean =>
     [...descendants(pattern)].some((e) => e.kind === 'unary' && e.operator === '^' && isThisNode(file, e));
@@ -163,7 +163,7 @@ function comparisonsIn(file: FileFacts): readonly { readonly other: Expr }[] {
   });
 }
 
-/** The functions that compare the results of others with this node. */
+/** For each comparison with the local node, returns the enclosing function and the calls that produce the compared value. */
 function comparedIn(file: FileFacts) {
   return comparisonsIn(file).flatMap(({ other }) => {
     const def = functionClauseOf(file, other)?.def;

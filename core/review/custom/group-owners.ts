@@ -1,4 +1,4 @@
-/** A process group that serves as a registry: its first member is looked up by name, or one is started where it has none. */
+/** Finds process groups used as a registry: code takes the first member as the owner, or starts one if the group is empty. */
 
 import type { Code } from '../../analysis/summaries/project-code';
 import { ingredientsOf } from '../../analysis/values/data-flow';
@@ -45,7 +45,7 @@ function listsMembers(e: Expr): boolean {
   return known?.does === 'finds processes' && known.visible !== undefined;
 }
 
-/** The list of which an expression takes the head. */
+/** Returns the list whose head the expression takes, by a pattern, `hd` or `List.first`. */
 function headedListOf(e: Expr): Expr | undefined {
   const takesHead = (pattern: Expr | undefined): boolean => {
     const head = pattern?.kind === 'list' ? pattern.items[0] : undefined;

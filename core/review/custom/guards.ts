@@ -1,4 +1,4 @@
-/** Checks in the project's own code that may prevent what its libraries allow in a partition. What they guard is not traced. */
+/** Finds quorum and fencing checks in the project's code, which may prevent split brain. Does not trace which operations they protect. */
 
 import { quorumComparisonsIn } from '../../analysis/nodes/quorum';
 import type { Code } from '../../analysis/summaries/project-code';
@@ -23,7 +23,7 @@ export function guardsIn(file: FileFacts): readonly Guard[] {
     const words = [e.left, e.right].flatMap((side) => wordsOfNames([...descendants(side)]));
     const isMinimum = halves.has(e) || /\b(?:quorum|majority|min(?:imum)? (?:nodes|members|peers|cluster))\b/.test(words.join(' '));
     if (isMinimum && [e.left, e.right].some((side) => countsNodes(file, side))) return [{ ...at, kind: 'quorum' }];
-    // An epoch is also a date.
+    // "Epoch" can also mean Unix time, so require a word like `leader` or `lease` in the module or function name.
     const isEpoch = words.includes('epoch') && namesAround(file, e).some((word) => holders.test(word));
     return isEpoch || words.some((word) => /^fenc(?:e|ing)$/.test(word) && words.includes('token')) ? [{ ...at, kind: 'fencing' }] : [];
   });

@@ -1,4 +1,4 @@
-/** How a project coordinates its nodes with code of its own, where no library describes it. */
+/** Runs the searches for coordination that the project implements itself, such as elections, locks and cache syncing. */
 
 import { roleOf } from '../../analysis/sources/file-role';
 import type { Code } from '../../analysis/summaries/project-code';
@@ -42,10 +42,10 @@ const searches: readonly (readonly [what: string, find: (code: Code) => readonly
   ['caches updated by messages', copiesOf],
 ];
 
-/** Steps for each search. */
+/** The maximum number of analysis steps per search. */
 const budget = 50_000_000;
 
-/** `stopped` names the searches that ran out of steps. */
+/** Runs all searches. `stopped` lists those that exceeded their step budget. */
 export function sightingsOf(code: Code): {
   readonly sightings: readonly Sighting[];
   readonly guards: readonly Guard[];

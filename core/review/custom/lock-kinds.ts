@@ -1,4 +1,7 @@
-/** Which part of a review a lock is. Names tell a lease in a table from other rows, and a lock in Redis from a claim. */
+/**
+ * Classifies external locks for the review. Identifier names distinguish a lease row from other rows, and a Redis lock from a plain `SET
+ * NX`.
+ */
 
 import { lockOf } from '../../analysis/stores/lock-operations';
 import { ingredientsOf } from '../../analysis/values/data-flow';
@@ -32,16 +35,19 @@ function kindOfText(file: FileFacts, e: Expr): ExternalLock | undefined {
     : undefined;
 }
 
-/** Not `locked_until` or `locked_by`, which are also about accounts and moderators. */
+/**
+ * Matches column names that indicate a lease. Omits `locked_until` and `locked_by`, which are also used for account lockouts and
+ * moderation.
+ */
 const leaseColumn = /\b(?:(?:lease|lock|claim)_(?:owner|holder|token|expires_at|until)|leased_(?:by|until)|claimed_until)\b/;
 
-/** A Lua script that looks at a key, and sets one with an expiry. */
+/** Whether a Redis Lua script reads a key and sets one with an expiry. */
 const setsAfterCheck = (script: string): boolean =>
   [/redis\.p?call\(\W{1,4}(?:GET|EXISTS)\b/i, /redis\.p?call\(\W{1,4}P?SET(?:EX)?\b/i, /\b(?:PX|EX|P?SETEX|P?EXPIRE)\b/i].every((part) =>
     part.test(script),
   );
 
-/** The script names a holder, or compares the key with the value that it sets, as a holder does to renew. */
+/** Whether the script has a variable like `holder`, or compares against the same argument that it sets, as a lock renewal does. */
 function comparesHolder(script: string): boolean {
   const compared = /[=~]=\s{0,4}(ARGV\[\d\])/.exec(script)?.[1];
   const set = /\bSET\W{1,6}KEYS\[\d\],\s{0,4}(ARGV\[\d\])/i.exec(script)?.[1];
@@ -66,7 +72,9 @@ function kindOfCall(file: FileFacts, call: Call): ExternalLock | undefined {
 /** A table or schema such as `leases` or `Shop.LeaderLock`. */
 const isLeaseName = (name: string): boolean => /^[\w.]+$/.test(name) && /^(?:lease|lock|leader)s?$/.test(wordsIn(name).at(-1) ?? '');
 
-/** This node, or a column for the holder: what tells a lease between nodes from the lease of a flat. */
+/**
+ * Whether the expression is `node()` or a name like `holder`. This distinguishes a distributed lease from a domain one, such as a rental.
+ */
 function namesHolder(e: Expr): boolean {
   if (e.kind === 'call') return /^(?:Kernel\.node|Node\.self)$/.test(`${e.module}.${e.name}`);
   const name = e.kind === 'atom' ? e.value : e.kind === 'field' || e.kind === 'variable' ? e.name : '';
@@ -79,7 +87,7 @@ const namesElection = (file: FileFacts, e: Expr): boolean =>
 function namesExclusion(file: FileFacts, e: Expr): boolean {
   const clause = functionClauseOf(file, e)?.clause;
   const words = [...namesAround(file, e), ...wordsIn(textOf(file, (clause ?? e).range))];
-  // In the body, `primary` and `master` may be about Redis itself, and `owner` about a user.
+  // These words count only in module and function names. In the body, `primary` and `master` may refer to Redis, and `owner` to a user.
   return words.some((word) => exclusion.test(word)) || namesAround(file, e).some((word) => /^(?:primary|master|owner|holder)$/.test(word));
 }
 

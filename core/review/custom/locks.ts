@@ -1,4 +1,4 @@
-/** The locks and leases of a project, as parts of its review. */
+/** Finds the project's external locks and leases for the review. */
 
 import type { Code } from '../../analysis/summaries/project-code';
 import type { FileFacts } from '../../elixir/facts';
@@ -28,7 +28,7 @@ export function locksOf(code: Code): readonly Sighting[] {
     .map(({ kind, ...rest }) => ({ ...rest, kind: kinds[kind], note: seen[kind] }));
 }
 
-/** What the code shows of each kind. */
+/** The note for each kind of lock, describing the evidence that was found. */
 const seen: Readonly<Record<ExternalLock, string>> = {
   sessionLock: 'SQL text that names a session lock.',
   transactionLock: 'SQL text that names a transaction lock or a row lock.',

@@ -1,4 +1,4 @@
-/** Raft, Paxos and elections by messages that a project wrote itself. Their vocabulary shows them; whether they are right is not judged. */
+/** Detects custom Raft, Paxos and message-based elections by their identifiers. Does not check their correctness. */
 
 import { roleOf } from '../../analysis/sources/file-role';
 import { lockOf } from '../../analysis/stores/lock-operations';
@@ -39,7 +39,7 @@ const consensus: PartKind = {
 
 export const protocolKinds: readonly PartKind[] = [consensus, election];
 
-/** A file must have a name for each pattern. The first gives the place. */
+/** A file matches a protocol if every pattern matches one of its identifiers. The first pattern's match is the reported location. */
 const raft = [
   /\b(?:(?:request|ask for) votes?|vote (?:request|granted)|voted for)\b/,
   /\b(?:term|epoch)\b/,

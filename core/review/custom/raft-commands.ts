@@ -1,4 +1,4 @@
-/** Raft commands that another process sends and whose result is discarded, so that nothing waits for the commit. */
+/** Finds Raft commands sent from a fire-and-forget process, so that nothing waits for the commit. */
 
 import type { Code } from '../../analysis/summaries/project-code';
 import { resultsOf } from '../../analysis/values/data-flow';
@@ -27,7 +27,7 @@ function discardedCallsIn(file: FileFacts) {
   );
 }
 
-/** What the new process calls last: after an earlier call it may still reply. */
+/** Returns the functions that the spawned process calls last. Earlier calls are ignored, since it may still report their result. */
 function calleesOf(args: readonly Expr[]): readonly string[] {
   return args.flatMap((arg, index) => {
     const next = args[index + 1];

@@ -1,4 +1,4 @@
-/** Raft clusters whose members follow the nodes that are visible now. */
+/** Finds Raft clusters whose membership is derived from the currently visible nodes. */
 
 import { runsOnMessage } from '../../analysis/nodes/visible-nodes';
 import type { Code } from '../../analysis/summaries/project-code';
@@ -33,6 +33,6 @@ function membershipCallsIn(file: FileFacts) {
   }));
 }
 
-/** The collections of the `Enum` calls around it. */
+/** Returns the collections that the enclosing `Enum` calls iterate over. */
 const loopedOver = (file: FileFacts, call: Call): readonly Expr[] =>
   [...ancestorsOf(file, call)].flatMap((e) => (e.kind === 'call' && e.module === 'Enum' ? e.args.slice(0, 1) : []));

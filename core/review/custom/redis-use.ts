@@ -1,4 +1,4 @@
-/** Whether a project sends commands to Redis, or only speaks its protocol. */
+/** Distinguishes projects that send commands to Redis from those that only parse its protocol. */
 
 import type { Code } from '../../analysis/summaries/project-code';
 import type { FileFacts } from '../../elixir/facts';
@@ -6,7 +6,7 @@ import { redisClients, redisModules } from '../../libraries/redis';
 
 export const hasRedisClient = (code: Code): boolean => code.filesWith([redisClients]).length > 0 && !onlyParsesRedis(code);
 
-/** The code takes the protocol's parser from a client library, and nothing else. */
+/** Whether the code uses only the protocol parser of a Redis client library. */
 export function onlyParsesRedis(code: Code): boolean {
   const modules = code.gather([redisModules.words], clientModulesIn);
   return modules.length > 0 && modules.every((module) => redisModules.codecs.test(module));

@@ -1,4 +1,4 @@
-/** What the finders of this folder return: a place where the project coordinates its nodes with code of its own. */
+/** The result type of this folder's searches: a place where the project coordinates nodes with its own code. */
 
 import { type FileFacts, functionClauseOf, moduleOf } from '../../elixir/facts';
 import type { Expr } from '../../elixir/ir';
@@ -8,7 +8,7 @@ import type { Place } from '../../text/positions';
 
 export interface Sighting extends Place {
   readonly kind: PartKind;
-  /** With code in backticks. Sightings of one kind and name are one item. */
+  /** The display name, with code in backticks. Results with the same kind and name are listed as one item. */
   readonly name: string;
   readonly note?: string;
 }

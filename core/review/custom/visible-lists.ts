@@ -1,4 +1,4 @@
-/** Whether a value is made of the nodes that are visible now, also through functions and parameters of other modules. */
+/** Traces whether a value derives from the currently visible nodes, across functions and modules. */
 
 import { shrinking } from '../../analysis/nodes/visible-nodes';
 import { defineFlow } from '../../analysis/solver/flow';
@@ -10,12 +10,12 @@ const visibleNodes = defineFlow('visible nodes', {
   isComputed: true,
   from: (file, e, path) =>
     path.every((part) => !part.startsWith('.')) && /^(?:listed|probed|removed)$/.test(`${shrinking.from(file, e, [])}`),
-  // A list that is mapped or looped over is made of the original.
+  // Mapping or iterating over a list derives from that list.
   besides: (file, e, path) => [...shrinking.besides(file, e, path), ...(shrinking.through(file, e, []) ?? [])],
-  // What other nodes answer is no list of nodes.
+  // The result of a remote call is not a node list, even if its arguments are.
   stopAt: (_file, e) => e.kind === 'call' && doesAny(e, 'runs on other nodes'),
 });
 
-/** `id` is that of an expression in the file at `path`. */
+/** `id` identifies an expression in the file at `path`. */
 export const isMadeOfVisibleNodes = (code: Code, path: string, id: number): boolean =>
   visibleNodes.at(code, path, id, [everything]).length > 0;
