@@ -87,7 +87,8 @@ export interface ReviewedCluster {
   readonly scale?: Spot & {
     readonly least: number;
     readonly most: number;
-    readonly isOpen: boolean /** Which deployment it is, where it may not be all of production: `in Docker Compose`. */;
+    readonly isOpen: boolean;
+    /** A qualifier such as `in Docker Compose`, set if this deployment may not represent all of production. */
     readonly where?: string;
   };
   readonly replicas: readonly (Spot & { readonly count: number; readonly kind: string; readonly name?: string })[];
