@@ -1,4 +1,4 @@
-/** The causes of the catalogue by id, as a diagnosis shows them. */
+/** Looks up causes in the symptom catalogue, and fills in their texts for a diagnosis. */
 
 import { mask } from '../core/text/mask';
 import type { Cause, Likelihood, Observation } from './diagnosis';
@@ -8,15 +8,15 @@ import { symptoms } from './symptoms';
 
 const placeholder = new RegExp(String.raw`\b(?:${placeholderNames.join('|')})\b`, 'g');
 
-/** In the order of the catalogue. */
+/** Every hypothesis by id, with its symptom, in catalogue order. */
 export const hypotheses: ReadonlyMap<string, { readonly symptom: Symptom; readonly hypothesis: Hypothesis }> = new Map(
   symptoms.flatMap((symptom) => symptom.hypotheses.map((hypothesis) => [hypothesis.id, { symptom, hypothesis }] as const)),
 );
 
-/** Replaces parts of a cause where the catalogue's do not fit the cluster. */
+/** Overrides for a cause's texts, for clusters that the catalogue's wording does not fit. */
 export type Wording = Partial<Pick<Hypothesis, 'cause' | 'why' | 'look' | 'shows' | 'fix'>>;
 
-/** Throws for an id that the catalogue does not have. A value that is not safe in a command leaves its placeholder there. */
+/** Builds a cause from the catalogue; throws for an unknown id. A value that is unsafe in a command is not substituted. */
 export function causeOf(
   id: string,
   evidence: readonly Observation[],
@@ -28,7 +28,7 @@ export function causeOf(
   const entry = hypotheses.get(id);
   if (!entry) throw new Error(`The catalogue has no cause \`${id}\`.`);
   const { cause, why, look, shell, onPeer, shows, fix, rules } = { ...entry.hypothesis, ...wording };
-  // Names go in before the values do: a value from the user's log may itself contain `my_app`.
+  // Substitute project names before placeholder values, because a value from the user's log may itself contain `my_app`.
   const own = (text: string): string => withOwnNames(text, names);
   const command = own(look).replace(placeholder, (name) => {
     const value = values[name as keyof Placeholders];
@@ -48,5 +48,5 @@ export function causeOf(
   };
 }
 
-/** Means only itself in a shell and in an Elixir string, and is neither a flag nor a secret. */
+/** Whether a value needs no escaping in a shell or an Elixir string, and is neither a flag nor a secret. */
 const isSafe = (value: string): boolean => /^[A-Za-z0-9:][\w.@:-]{0,254}$/.test(value) && mask(value) === value;

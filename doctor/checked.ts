@@ -27,7 +27,7 @@ export function checkedInProject({ deployments }: Pick<Formation, 'deployments'>
   return { isNothing: false, text, ...counts };
 }
 
-/** `nodes` are those of the probe's output, if there is any. */
+/** Summarizes how much of the logs and probe output was checked. `nodes` is undefined without probe output. */
 export function checkedInInput({ lines, knownLines }: ScannedLog, nodes: readonly NodeView[] | undefined): Checked {
   const ofLog = `Read ${counted(lines, 'log line')}, and recognised ${knownLines || 'none'} as being about nodes or their connections.`;
   if (!nodes) return { isNothing: knownLines === 0, text: ofLog, lines, knownLines };

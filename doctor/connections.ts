@@ -1,8 +1,8 @@
-/** Who sees whom, reduced to what a person can read: nodes with the same connections form a group, and each pair of groups has one link. */
+/** Condenses the connectivity matrix for display: nodes with the same connections form a group, and each pair of groups has one link. */
 import type { NodeView } from './diagnosis';
 
 export interface NodeGroup {
-  /** From 1, in the order of `Connections.groups`. */
+  /** The 1-based position in `Connections.groups`. */
   readonly number: number;
   readonly nodes: readonly NodeView[];
   /** Whether its nodes reported what they see. */
@@ -28,7 +28,7 @@ export interface Connections {
   readonly links: readonly Link[];
   /** One or two sentences with counts of nodes and of their links. */
   readonly summary: string;
-  /** Undefined if `from` did not answer. */
+  /** Whether `from` is connected to `to`. Undefined if `from` did not respond. */
   sees(from: NodeGroup, to: NodeGroup): boolean | undefined;
 }
 
@@ -55,7 +55,7 @@ export function connectionsOf(views: readonly NodeView[]): Connections {
   return { groups, links, summary: summaryOf(groups, links), sees };
 }
 
-/** What a group sees and does not see, with the other groups named by `nameOf`. */
+/** Describes which groups this group is connected to. `nameOf` labels the other groups. */
 export function describeView(group: NodeGroup, { groups, sees }: Connections, nameOf: (group: NodeGroup) => string): string {
   const others = groups.filter((other) => other !== group);
   const names = (some: readonly NodeGroup[]) => some.map(nameOf).join(', ');
@@ -76,7 +76,7 @@ export function describeView(group: NodeGroup, { groups, sees }: Connections, na
   return `They ${group.meshed ? 'see' : 'do not see'} each other. Outside the group they see ${rest}.`;
 }
 
-/** A node that only others name has an unknown view. */
+/** Adds the nodes that appear only in other nodes' peer lists, with an unknown view, and sorts by name. */
 function withMentionedNodes(views: readonly NodeView[]): readonly NodeView[] {
   const byName = new Map(views.map((view) => [view.name, view]));
   for (const name of views.flatMap(({ sees = [] }) => sees)) if (!byName.has(name)) byName.set(name, { name, sees: undefined, notes: [] });

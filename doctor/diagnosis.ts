@@ -1,32 +1,32 @@
 /** A diagnosis: ranked causes with their evidence. Plain data, printed by the terminal and shown by the page. */
 
 export interface Diagnosis {
-  /** What was read: the project's files, a log, the output of the probe, or a symptom that the user chose. */
+  /** The input: the project's files, a log, the probe's output, or a symptom that the user chose. */
   readonly source: 'project' | 'log' | 'probe' | 'symptom';
-  /** Absent for a symptom. */
+  /** How much input was examined. Absent if `source` is `symptom`. */
   readonly checked?: Checked;
   /** Most likely first. */
   readonly causes: readonly Cause[];
-  /** What the input could not tell, and how to find out. */
+  /** Questions that the input leaves open, with advice on how to answer them. */
   readonly unknown: readonly string[];
-  /** Who sees whom, where the input tells. */
+  /** Each node's connections, if the input shows them. */
   readonly nodes?: readonly NodeView[];
 }
 
-/** How much was looked at. */
+/** How much input a diagnosis examined. */
 export interface Checked {
-  /** Then the absence of causes says nothing. */
+  /** True if nothing relevant was found to check, so an empty list of causes proves nothing. */
   readonly isNothing: boolean;
-  /** The numbers as plain sentences. */
+  /** The counts below, as sentences. */
   readonly text: string;
-  /** Of a project: the settings that decide how its nodes meet, how many of them its files set, and in how many files. */
+  /** For a project: the number of clustering settings, how many of them its files set, and in how many files. */
   readonly settings?: number;
   readonly knownSettings?: number;
   readonly files?: number;
-  /** Of logs: the lines that are not empty, and how many were recognised. */
+  /** For logs: the number of non-empty lines, and how many were recognized. */
   readonly lines?: number;
   readonly knownLines?: number;
-  /** Of the probe's output: the nodes that answered. */
+  /** For probe output: the number of nodes that responded. */
   readonly nodes?: number;
 }
 
@@ -45,13 +45,13 @@ export interface Cause {
     readonly shows: string;
     /** `elixir` runs in IEx on a node, `sh` in a shell. */
     readonly language?: 'elixir' | 'sh';
-    /** Where it must run, if not on any node: a node name, or `the affected node`. For `sh`, on that node's host. */
+    /** Where to run the command: a node name or `the affected node` (its host, for `sh`). Absent if any node will do. */
     readonly on?: string;
   };
-  /** `certain`: the input shows it. `likely`: it points to it. `possible`: it allows this cause among others. */
+  /** `certain`: the input proves this cause. `likely`: the input points to it. `possible`: it is one of several that fit. */
   readonly likelihood?: Likelihood;
   readonly fix: string;
-  /** Rules that look for it in the code. */
+  /** Ids of the lint rules that detect this cause. */
   readonly rules: readonly string[];
 }
 
@@ -60,11 +60,11 @@ export type Likelihood = 'certain' | 'likely' | 'possible';
 export interface Observation {
   /** Plain text, never markup. Secrets are masked. */
   readonly text: string;
-  /** The first line of the log that shows it, from 1, and how many lines do. `file` is absent for standard input and pasted text. */
+  /** The first matching log line (1-based), and the number of matches. `file` is absent for standard input and pasted text. */
   readonly log?: { readonly line: number; readonly count: number; readonly file?: string };
-  /** In the project: a relative path with `/`, and a line from 1. */
+  /** A location in the project: a relative path with `/`, and a 1-based line. */
   readonly place?: { readonly path: string; readonly line: number };
-  /** If it is a finding: its rule. Then `text` is the finding's message, with code in backticks. */
+  /** The rule id, if the observation is a lint finding. `text` is then the finding's message, with code in backticks. */
   readonly rule?: string;
 }
 
@@ -76,7 +76,7 @@ export interface NodeView {
   readonly notes: readonly string[];
 }
 
-/** Stands above the causes if the first is no better supported than others of the same log line. */
+/** Returns a warning to show above the causes if the first one ties with others that cite the same log line. */
 export function undecidedText({ causes }: Diagnosis): string | undefined {
   const [first] = causes;
   if (!first || first.likelihood === 'certain') return undefined;

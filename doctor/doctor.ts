@@ -33,7 +33,7 @@ const knownLines = [...lines, ...contextLines];
 const mnesiaRejoined =
   'Mnesia logged a partition, and now runs on all its nodes together. The input does not show whether anything was written in between: if so, compare the tables on the nodes.';
 
-/** The catalogue names the default port of epmd. */
+/** Replaces the default epmd port in a cause's texts with the cluster's own, if all nodes use the same one. */
 function withEpmdPort(cause: Cause, { members }: Cluster): Cause {
   const [port, another] = new Set(members.flatMap(({ epmd }) => (epmd?.isUsed ? [epmd.port] : [])));
   if (port === undefined || another !== undefined || !/^\d{1,5}$/.test(port)) return cause;

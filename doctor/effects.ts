@@ -1,12 +1,12 @@
-/** One fault is one cause: what only follows from it becomes its evidence, and guesses at what it explains are left out. */
+/** Reports one cause per fault: its consequences become its evidence, and weaker guesses that it explains are dropped. */
 import { hypotheses } from './causes';
 import type { Observation } from './diagnosis';
 import { compareSuspects, type Suspect } from './log/suspects';
 
-/** They say that a connection is missing, and not why. */
+/** Causes that report a missing connection without explaining it. */
 const gaps: ReadonlySet<string> = new Set(['cluster-partitioned', 'link-missing', 'expected-node-absent']);
 
-/** What a missing or dead connection does to the state of the cluster. Each needs a repair of its own, so it stays a cause. */
+/** Damage that a lost connection does to the cluster's state. Each needs its own repair, so it remains a separate cause. */
 const damage: ReadonlySet<string> = new Set([
   'called-node-unreachable',
   'registry-name-conflict',
@@ -21,7 +21,7 @@ const damage: ReadonlySet<string> = new Set([
   'global-name-held-twice',
 ]);
 
-/** A cause comes before its effects: proven causes, likely ones, the gap that they leave, its effects, and last what is only possible. */
+/** Sorts causes before their effects: certain causes, likely ones, missing connections, resulting damage, then merely possible causes. */
 export function compareWithEffects(a: Suspect, b: Suspect): number {
   const tier = ({ id, likelihood }: Suspect) => {
     if (likelihood === 'possible') return 4;
@@ -35,7 +35,7 @@ export function compareWithEffects(a: Suspect, b: Suspect): number {
 const preventsConnection = (id: string): boolean =>
   hypotheses.get(id)?.symptom.id === 'nodes-do-not-connect' || ['address-families-differ', 'listens-on-other-address'].includes(id);
 
-/** How the evidence of `differs-from-project` begins for the setting that a cause is about. */
+/** Maps a cause to the prefix of the `differs-from-project` evidence about the same setting. */
 const settingOf: Readonly<Record<string, string>> = {
   'short-name-dials-long': 'The kind of name',
   'long-name-dials-short': 'The kind of name',
@@ -51,7 +51,7 @@ const wordsOf = ({ text }: Observation): readonly string[] => text.split(/[\s"',
 const isAboutSameNode = (cause: Suspect, { placeholders: { PEER, HOST } }: Suspect): boolean =>
   cause.evidence.flatMap(wordsOf).some((word) => word === PEER || word === HOST);
 
-/** A node without distribution has no name to log. If only one node is missed, it is that one. */
+/** Whether a non-distributed node is the missing peer. Such a node logs no name, so assume that it is if only one node is missing. */
 const isUnnamedNode = (cause: Suspect, { placeholders: { PEER }, evidence }: Suspect): boolean =>
   cause.id === 'node-not-distributed' &&
   cause.evidence.some(({ log }) => log) &&
@@ -59,7 +59,7 @@ const isUnnamedNode = (cause: Suspect, { placeholders: { PEER }, evidence }: Sus
 
 const symptomOf = ({ id }: Suspect): string => hypotheses.get(id)?.symptom.id ?? '';
 
-/** Their causes say why a VM did not boot. */
+/** Symptoms whose causes explain why a VM failed to boot. */
 const bootSymptoms: ReadonlySet<string> = new Set([
   'distribution-does-not-start',
   'shell-cannot-attach',
@@ -70,7 +70,7 @@ const bootSymptoms: ReadonlySet<string> = new Set([
   'calls-hang',
 ]);
 
-/** The lines of one crash are within this many of each other. */
+/** The maximum distance between log lines that belong to the same crash. */
 const linesOfCrash = 40;
 
 const areLoggedTogether = (a: Suspect, b: Suspect): boolean =>
@@ -79,7 +79,7 @@ const areLoggedTogether = (a: Suspect, b: Suspect): boolean =>
       log && b.evidence.some((other) => other.log && other.log.file === log.file && Math.abs(other.log.line - log.line) <= linesOfCrash),
   );
 
-/** Their errors also occur on a node that runs, so they explain a failed boot only as the reason within its report. */
+/** Symptoms that also occur on a running node. They explain a failed boot only if they appear as the reason in its crash report. */
 const runtimeSymptoms: ReadonlySet<string> = new Set([
   'process-is-not-running',
   'remote-call-fails',
@@ -94,14 +94,14 @@ const isReasonOf = (cause: Suspect, crash: Suspect): boolean =>
     cause.evidence.some(({ log }) => at && log && log.file === at.file && log.line >= at.line && log.line <= at.line + linesOfReason),
   );
 
-/** The log of a node that its peers miss says why it is gone. */
+/** Whether a missing node's own log explains why it went down. */
 const explainsAbsence = (cause: Suspect, other: Suspect): boolean =>
   symptomOf(cause) === 'node-goes-down' &&
   cause.likelihood !== 'possible' &&
   cause.evidence.some(({ log }) => log) &&
   isAboutSameNode(cause, other);
 
-/** The node runs, and cannot do its part in the cluster. */
+/** Causes that leave a node running, but unable to serve the cluster. */
 const stalls: ReadonlySet<string> = new Set([
   'descriptors-exhausted',
   'port-limit-reached',
@@ -112,14 +112,14 @@ const stalls: ReadonlySet<string> = new Set([
 
 function followsStall(effect: Suspect, cause: Suspect): boolean {
   const { id, evidence } = effect;
-  // A limit that is only near has no effects yet.
+  // A limit that has not been reached yet has no effects.
   if (!stalls.has(cause.id) || (cause.likelihood !== 'certain' && symptomOf(cause) === 'node-goes-down')) return false;
   // `net_kernel` crashes if it cannot spawn, and takes the VM with it.
   if (id === 'node-not-distributed' || (id === 'application-exited' && evidence.some((one) => wordsOf(one).includes('kernel'))))
     return cause.id === 'process-limit-reached' && sharesLog(cause, effect);
   if (id === 'schedulers-saturated') return cause.id === 'descriptors-exhausted' && isAboutSameNode(cause, effect);
   if (cause.id === 'process-blocked' && !/^:(?:net_kernel|global_name_server|auth)$/.test(cause.placeholders.PROCESS ?? '')) return false;
-  // A node that joins meanwhile waits for the stalled one, with the lock and half of a schema.
+  // A joining node waits for the stalled one while it holds the `:global` lock and a half-merged Mnesia schema.
   if (id === 'global-lock-held' || (id === 'mnesia-created-separately' && evidence.every(isHalfJoined))) return true;
   return ['node-not-responding', 'node-cannot-be-dialled', 'link-missing'].includes(id) && isAboutSameNode(cause, effect);
 }
@@ -157,7 +157,7 @@ function follows(effect: Suspect, cause: Suspect): boolean {
   return gaps.has(id) || id === 'node-cannot-be-dialled' || (id === 'host-part-differs' && cause.id === 'short-name-dials-long');
 }
 
-/** Why a line may have been logged, where another cause has turned out to be why. */
+/** Guesses at why a connection was lost, which are dropped once another cause explains it. */
 const guessesOfLostLink: ReadonlySet<string> = new Set([
   'link-drops-packets',
   'deliberate-disconnect',
@@ -177,7 +177,7 @@ function isExplained(guess: Suspect, cause: Suspect): boolean {
   }
   if (guess.likelihood === 'certain' || cause.likelihood !== 'certain' || !isAboutSameNode(cause, guess)) return false;
   if (cause.id === 'tick-times-differ') return guessesOfLostLink.has(guess.id);
-  // These tell why the cookies differ.
+  // Keep `cookie-*` guesses: they explain why the cookies differ.
   if (!preventsConnection(cause.id) || guess.id.startsWith('cookie-')) return false;
   if (guess.id === 'distribution-settings-differ') return true;
   if (guess.id === 'cookies-differ' && guess.evidence.every(({ log }) => !log) && !cause.id.startsWith('cookie-')) return true;
@@ -186,7 +186,7 @@ function isExplained(guess: Suspect, cause: Suspect): boolean {
 
 const mostOfEffect = 2;
 
-/** `ranked` keeps its order. */
+/** Merges each effect into its cause's evidence, and drops explained guesses. Preserves the order of `ranked`. */
 export function foldEffects(ranked: readonly Suspect[]): readonly Suspect[] {
   const causeOf = new Map(ranked.map((effect) => [effect, ranked.find((cause) => cause !== effect && follows(effect, cause))]));
   const effectsOf = (cause: Suspect): readonly Observation[] =>

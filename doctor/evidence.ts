@@ -5,11 +5,11 @@ import type { LintFinding } from '../core/lint/linter';
 import { applyEdits, lineAt, lineStarts } from '../core/text/positions';
 import type { FindingFacts } from './gotcha';
 
-/** Lines of context above and below what is in no function; and the most that are looked at for the ends of a function. */
+/** Context lines around a finding outside a function, and the maximum lines to search for a function's start or end. */
 const around = 2;
 const within = 40;
 
-/** What a document says of a finding in this text, under this path. `starts` are the offsets of the text's lines. */
+/** Returns a finding's location and code excerpt for use in documents. `starts` are the offsets of the text's lines. */
 export function factsOfFinding(
   { rule, message, range, fix }: LintFinding,
   path: string,
@@ -38,7 +38,7 @@ function excerptOf(lines: readonly string[], from: number, to: number): { readon
     for (let at = first + 1; at <= Math.min(lines.length - 1, first + within); at++) {
       const line = lines[at] ?? '';
       if (line.trim() === '' || indentOf(line) > indentOf(head)) continue;
-      // Without an `end` of its own it is a function of one expression, and this line is behind it.
+      // Without a matching `end`, this is a `do:` function, which ended on the previous line.
       const last = line.trim() === 'end' && indentOf(line) === indentOf(head) ? at : at - 1;
       return last >= to ? { first, last } : few;
     }

@@ -8,7 +8,7 @@ import { symptomsOfRule } from './symptoms';
 
 export type { FindingFacts, RuleFacts };
 
-/** The heading under which gotchas stand. */
+/** The parent heading of all gotchas in the knowledge base. */
 export const gotchasHeading = '## Distributed Systems Gotchas';
 
 /** The entry for a finding. */
@@ -35,7 +35,7 @@ export function gotchaOfRule(rule: RuleFacts): Section {
   );
 }
 
-/** The code of an example without the lines that only point: `# ^^^`. */
+/** Dedents example code and removes its `# ^^^` marker lines. */
 export function withoutCarets(code: string): string {
   return outdented(code)
     .split('\n')
@@ -66,7 +66,7 @@ function entry(rule: RuleFacts, problem: readonly string[], wrong: string, right
   };
 }
 
-/** How it looks when it is right, in a file of the same language as the one at `path`; that of code in Elixir where there is none. */
+/** Returns the rule's first correct example in the language of `path`, or in Elixir if `path` is undefined. */
 export function goodExample(rule: RuleFacts, path: string | undefined): string | undefined {
   return rule.examples.find((example) => example.good !== undefined && languageOf(example.path) === languageOf(path))?.good;
 }

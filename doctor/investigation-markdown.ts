@@ -1,4 +1,4 @@
-/** An investigation as a section of the knowledge base. What only people know is left as lines to complete. */
+/** Renders an investigation as a section of the knowledge base, with blanks for the facts that only the user knows. */
 import { bullets, codeSpan, fenced, joinLines, numbered, plain, proseMarkdown, table } from '../core/text/markdown';
 import type { Section } from '../design/shared/learnings';
 import { connectionsOf, describeView } from './connections';
@@ -12,7 +12,7 @@ const toComplete = '_to be completed_';
 
 const howToConfirm = 'Run Elixir code in IEx on one of the nodes and other commands in a shell, and strike out what they rule out.';
 
-/** Text from a log or a probe only ever stands in a code span or a fence, where Markdown gives nothing a meaning. */
+/** Text from a log or probe is untrusted, so it appears only in code spans and code blocks, where Markdown is not interpreted. */
 export function investigationSection(investigation: Investigation): Section {
   const { id, title, diagnosis, guide, changes, deployments } = investigation;
   const { causes, nodes = [], unknown } = diagnosis;
@@ -59,11 +59,11 @@ export function investigationSection(investigation: Investigation): Section {
   };
 }
 
-/** On one line, whatever a Markdown reader or the knowledge base takes for the end of one. */
+/** Replaces every character that Markdown or the knowledge base parser treats as a line break. */
 const oneLine = (text: string): string => text.replace(/[\r\n\u2028\u2029]+/g, ' ');
 const quoted = (text: string): string => codeSpan(oneLine(text));
 
-/** Prose that may name nodes of the input, which Markdown would take for addresses. */
+/** Escapes prose so that Markdown does not turn node names such as `app@host` into links. */
 function withoutAutolinks(text: string): string {
   const words = (prose: string) =>
     prose
@@ -122,7 +122,7 @@ function observationItem({ text, log, place, rule }: Observation, lead: string):
       : []),
   ].join('; ');
   if (rule !== undefined && !log) return `${lead}${where}: ${proseMarkdown(oneLine(text))} (${codeSpan(rule)})`;
-  // Indented, so that no line of it starts a line of the file: the knowledge base finds its markers there.
+  // Indent the block, so that no log line can parse as a section marker, which must start in the first column.
   const block = fenced('text', text.replace(/\r\n?|[\u2028\u2029]/g, '\n')).flatMap((part) => part.split('\n'));
   return [`${lead}${where}`.trimEnd(), '', ...block.map((line) => (line === '' ? '' : `  ${line}`))].join('\n');
 }

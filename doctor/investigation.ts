@@ -12,17 +12,17 @@ import type { Steps, Symptom } from './symptom';
 import { symptoms } from './symptoms';
 
 export interface Investigation {
-  /** Names its section in the knowledge base. */
+  /** Identifies the investigation's section in the knowledge base. */
   readonly id: string;
-  /** With code in backticks. */
+  /** May contain code in backticks. */
   readonly title: string;
-  /** What was read, as plain text: `app.log`, `the clipboard`. */
+  /** A plain-text label for the input, such as `app.log` or `the clipboard`. */
   readonly input?: string;
   readonly project?: string;
   /** The name of the project's release, if it has exactly one. */
   readonly release?: string;
   readonly diagnosis: Diagnosis;
-  /** Of the symptom that was chosen, or of the most likely cause. */
+  /** The guide for the chosen symptom, or for the symptom of the most likely cause. */
   readonly guide?: Guide;
   readonly changes: readonly Change[];
   readonly deployments: readonly DeploymentRows[];
@@ -46,13 +46,12 @@ export interface Change {
   readonly example?: string;
 }
 
-/** How the nodes of one deployment meet. */
+/** The clustering settings of one deployment, as table rows. */
 export interface DeploymentRows {
   readonly title: string;
   readonly rows: readonly Row[];
 }
 
-/** What is known of the project. */
 export interface Background {
   readonly project?: string;
   readonly names?: OwnNames;
@@ -61,7 +60,7 @@ export interface Background {
   readonly deployments?: readonly DeploymentRows[];
 }
 
-/** In the order in which they are done. */
+/** The investigation steps, in the order to perform them. */
 const stepTitles: readonly (readonly [keyof Steps, string])[] = [
   ['reproduce', 'Reproduce it'],
   ['logs', 'Read the logs'],
@@ -72,7 +71,7 @@ const stepTitles: readonly (readonly [keyof Steps, string])[] = [
   ['partition', 'Test a partition'],
 ];
 
-/** The causes of a symptom in order, those that the rules found in this project first. */
+/** Lists a symptom's causes in catalogue order, except that causes with lint findings in this project come first. */
 export function investigateSymptom(symptom: Symptom, background: Background): Investigation {
   const { findings = [], formation } = background;
   const causes = symptom.hypotheses.map(({ id, rules }) =>
@@ -99,7 +98,7 @@ function observationOf({ message, path, line, rule }: FindingFacts): Observation
   return { text: mask(message), place: { path, line }, rule: rule.id };
 }
 
-/** A diagnosis cites a finding as `message (rule)`. The page links to the rule. */
+/** Moves the rule id from evidence of the form `message (rule)` into the `rule` field, so that the page can link to it. */
 function withRule(observation: Observation, { rules }: Cause): Observation {
   const { text, place } = observation;
   const rule = place && rules.find((id) => text.endsWith(` (${id})`));
@@ -130,7 +129,7 @@ function completed(diagnosis: Diagnosis, symptom: Symptom | undefined, backgroun
   };
 }
 
-/** Only a finding that the cause gives as evidence counts. One with a fix is preferred. */
+/** Builds the before/after code from a finding that the cause cites as evidence, preferring one with a fix. */
 function changeFor({ id, rules, evidence }: Cause, findings: readonly FindingFacts[]): Change | undefined {
   const cited = findings.filter(
     ({ rule, path, line }) => rules.includes(rule.id) && evidence.some(({ place }) => place?.path === path && place.line === line),
@@ -150,7 +149,7 @@ function changeFor({ id, rules, evidence }: Cause, findings: readonly FindingFac
   };
 }
 
-/** In Elixir only lines that may hold a literal secret are masked: `token: token` is a fencing token. */
+/** Masks secrets. In Elixir, only on lines with a string or a cookie, so that a fencing `token: token` stays readable. */
 function maskedCode(code: string, path: string): string {
   const isElixir = languageOf(path) === 'elixir';
   const lines = withoutCarets(code).split('\n');

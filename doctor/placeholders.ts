@@ -1,6 +1,6 @@
-/** The catalogue says `MyApp.Repo` and `my_app`. A reader gets the project's own names, or a placeholder that cannot be taken for one. */
+/** Replaces the catalogue's sample names (`MyApp.Repo`, `my_app`) with the project's own, or with obvious placeholders. */
 
-/** By the catalogue's name: `MyApp.Repo` → `Shop.Repo`, `my_app` → `shop`, and `my_app@` → the base name of its nodes. */
+/** Maps sample names to the project's: `MyApp.Repo` → `Shop.Repo`, `my_app` → `shop`, and `my_app@` → the base name of its nodes. */
 export type OwnNames = Readonly<Record<string, string>>;
 
 /** `MyApp.Leader` becomes `Shop.Election` if `names` has it, and otherwise `YOUR_LEADER`, which Elixir still parses. */

@@ -1,4 +1,4 @@
-/** What a project's files say about the causes of the catalogue. */
+/** Uses a project's files as evidence for or against the catalogue's causes. */
 import type { CheckId, ContradictionId, Deployment, Fact, Formation, Location } from '../core/project/formation/model';
 import { code } from '../core/text/markdown';
 import { mask } from '../core/text/mask';
@@ -9,7 +9,7 @@ import type { Cause, Diagnosis, Observation } from './diagnosis';
 import type { Suspect } from './log/suspects';
 import type { OwnNames, Placeholders } from './placeholders';
 
-/** What a host knows of the project. Paths are relative to it, with `/`; lines count from 1. */
+/** The project facts that the CLI or editor supplies. Paths are project-relative with `/`, and lines are 1-based. */
 export interface KnownProject {
   /** The findings of `doctorRules`; others are ignored. */
   readonly findings: readonly { readonly rule: string; readonly message: string; readonly path: string; readonly line: number }[];
@@ -30,7 +30,7 @@ export function namesIn({ names, formation }: Pick<KnownProject, 'names' | 'form
 /** The rules whose findings a diagnosis uses. */
 export const doctorRules: ReadonlySet<string> = new Set([...hypotheses.values()].flatMap(({ hypothesis }) => hypothesis.rules));
 
-/** The cause that a contradiction is, and then others that it supports. */
+/** Maps a contradiction in the project's files to the cause that it proves, followed by others that it supports. */
 const causesOfContradiction: Readonly<Record<ContradictionId, readonly [string, ...string[]]>> = {
   'short-names': ['short-name-dials-long', 'short-name-with-dots'],
   'distribution-off': ['node-not-distributed'],
@@ -59,7 +59,7 @@ const causesOfContradiction: Readonly<Record<ContradictionId, readonly [string, 
   'no-multicast': ['gossip-gets-no-packets'],
 };
 
-/** The causes that a thing to check may turn out to be. */
+/** Maps an open check (a setting that the files cannot confirm) to the causes that it may indicate. */
 const causesOfCheck: Readonly<Partial<Record<CheckId, readonly string[]>>> = {
   'cookie-per-build': ['cookies-differ'],
   'variable-in-name': ['name-variable-empty'],
@@ -90,7 +90,7 @@ function namesAgree(part: 'basename' | 'hostKind', { nodeName, discovery }: Depl
   return discovery.length > 0 && discovery.every(({ dials }) => knownValue(dials)?.[part] === own);
 }
 
-/** What the files have to say of every deployment to make a cause unlikely. */
+/** For each cause, a predicate that makes the cause unlikely if it holds for every deployment. */
 const speaksAgainst: Readonly<Record<string, (deployment: Deployment) => boolean>> = {
   'base-name-differs': (deployment) => namesAgree('basename', deployment),
   'host-part-differs': (deployment) => namesAgree('hostKind', deployment),
@@ -105,7 +105,7 @@ const speaksAgainst: Readonly<Record<string, (deployment: Deployment) => boolean
   'no-ready-pods': isOutsideKubernetes,
 };
 
-/** The symptoms whose causes keep nodes from meeting. */
+/** The symptoms whose causes prevent the cluster from forming. */
 const formationSymptoms: ReadonlySet<string> = new Set(['nodes-do-not-connect', 'discovery-fails', 'distribution-does-not-start']);
 
 const isAboutFormation = (cause: string): boolean => formationSymptoms.has(hypotheses.get(cause)?.symptom.id ?? '');
@@ -113,7 +113,7 @@ const isAboutFormation = (cause: string): boolean => formationSymptoms.has(hypot
 const checkRelease =
   'Check that every node runs a release built from the current files, including `rel/`, and that its environment does not override them.';
 
-/** By cause: the setting that its fix asks for, what the files then do, and what is left to do. */
+/** For each cause: the setting that its advice asks for, a phrase for a file that already has it, and the remaining advice. */
 const advised: Readonly<
   Record<string, readonly [setting: (deployment: Deployment) => Fact<unknown> | false | undefined, done: string, rest: string]>
 > = {
@@ -158,13 +158,13 @@ function longNames({ distribution }: Deployment): Fact<unknown> | false {
   return knownValue(distribution) === 'long' && distribution;
 }
 
-/** The catalogue's fix is for any project. This one is the remedy of the finding that shows the cause, or leaves out what the files already do. */
+/** Tailors a cause's generic advice to the project: uses the advice of a cited finding, or omits steps that the files already take. */
 export function withOwnFix(cause: Cause, formation: Formation | undefined): Cause {
   const rules = [...cause.rules, ...(formation?.contradictions ?? []).map(({ rule }) => rule)];
   const [fix] = cause.evidence.flatMap(({ text, place, rule = rules.find((id) => text.endsWith(` (${id})`)) }) => {
     const message = text.replace(` (${rule})`, '');
     const [, remedy] = splitProse(message, '. ');
-    // A remedy such as "Remove it." needs the defect before it.
+    // Advice such as "Remove it." needs its context, so use the whole message then.
     return place && rule && remedy
       ? `In ${code(place.path)}: ${remedy.includes('`') && !/\b(?:it|them)\b/.test(remedy) ? remedy : message}`
       : [];
@@ -183,7 +183,7 @@ const at = (message: string, { path, line }: Pick<Location, 'path' | 'line'>): O
   place: { path, line },
 });
 
-/** A finding that reports a contradiction is left to the contradiction, which names its cause exactly. */
+/** Returns the lint findings for a cause. Skips those that duplicate a contradiction, which identifies its cause more precisely. */
 export function findingsFor(cause: string, { findings, formation }: KnownProject): readonly Observation[] {
   const rules = hypotheses.get(cause)?.hypothesis.rules ?? [];
   const isContradiction = (finding: KnownProject['findings'][number]) =>
@@ -201,7 +201,7 @@ function contradictionsFor(matches: (causes: readonly string[]) => boolean, { fo
     .flatMap(({ message, rule, place, others }) => [at(`${message} (${rule})`, place), ...others.map((other) => at(other.message, other))]);
 }
 
-/** Discovery without distribution is a cause also where `check` leaves it open: whoever asks for a diagnosis wants a cluster. */
+/** Reports discovery configured without distribution. `check` leaves this open, but a user who runs a diagnosis expects a cluster. */
 function withoutDistribution(cause: string, { formation }: KnownProject): readonly Observation[] {
   if (cause !== 'node-not-distributed' || !formation) return [];
   return formation.checks
@@ -219,7 +219,7 @@ function placeholdersIn({ formation }: KnownProject): Placeholders {
   return queries.size === 1 ? { SERVICE: [...queries][0] } : {};
 }
 
-/** Moves a cause up if the files show it or leave it open, and down if they speak against it. What the input proves stays. */
+/** Promotes a cause that the files support or leave open, and demotes one that they contradict. A certain cause is never demoted. */
 export function weighed(suspect: Suspect, project: KnownProject): Suspect {
   const { id, likelihood, order } = suspect;
   const { deployments = [], checks = [] } = project.formation ?? {};
@@ -234,7 +234,7 @@ export function weighed(suspect: Suspect, project: KnownProject): Suspect {
     evidence: [...suspect.evidence, ...shown, ...open],
     placeholders: { ...placeholdersIn(project), ...suspect.placeholders },
   };
-  // A rule about other symptoms finds a risk, and not a fault that shows at every start.
+  // Raise the likelihood only for cluster formation causes: other rules find risks, not faults that occur at every start.
   if (shown.length > 0 && isAboutFormation(id))
     return { ...cited, likelihood: likelihood === 'certain' ? likelihood : 'likely', order: order - 200 };
   if (shown.length + open.length > 0) return { ...cited, order: order - 100 };
@@ -243,12 +243,12 @@ export function weighed(suspect: Suspect, project: KnownProject): Suspect {
   return isUnlikely ? { ...cited, likelihood: 'possible', order: order + 100 } : cited;
 }
 
-/** The causes that the files show without any log: what stands in the way when the nodes meet. */
+/** Returns the causes that the project's files alone show: the obstacles to forming a cluster. */
 function obstaclesIn(project: KnownProject): readonly Suspect[] {
   const claimed = new Set<string>();
   return [...hypotheses.keys()].flatMap((id, order): readonly Suspect[] => {
     const proven = contradictionsFor(([cause]) => cause === id, project);
-    // A rule may stand for several causes: its finding is listed under the first.
+    // A rule may belong to several causes. List its finding only under the first.
     const found = (isAboutFormation(id) ? [...withoutDistribution(id, project), ...findingsFor(id, project)] : []).filter(
       (one) => !claimed.has(JSON.stringify(one)),
     );
@@ -259,7 +259,7 @@ function obstaclesIn(project: KnownProject): readonly Suspect[] {
   });
 }
 
-/** Weighs the causes of an input. If they are about nodes that do not meet, the obstacles in the files join them. */
+/** Reranks suspects using the project's files. If any concerns cluster formation, also adds the obstacles found in the files. */
 export function withProject(suspects: readonly Suspect[], project: KnownProject): readonly Suspect[] {
   const obstacles = suspects.some(({ id }) => isAboutFormation(id)) ? obstaclesIn(project) : [];
   const added = obstacles.filter(({ id }) => isAboutFormation(id) && !suspects.some((suspect) => suspect.id === id));

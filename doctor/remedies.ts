@@ -36,7 +36,7 @@ const nodeMonitor: Recipe = {
   needs: [],
 };
 
-/** A symptom that no design removes gets a process that logs node events, as evidence. */
+/** Generates the code for a symptom. If no recipe addresses it, generates a process that logs node events to gather evidence. */
 export function remedyFor(symptom: string, project: ProjectFacts): Code {
   const remedy = remedies[symptom];
   if (remedy) return codeOf(...remedy, project);

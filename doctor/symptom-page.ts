@@ -18,7 +18,7 @@ const optionalSteps = ['Quorum', 'Timing', 'Trace', 'Observe', 'Partition'] as c
 export const symptomLabels = ['Looks like', 'Reproduce', 'Logs', ...optionalSteps, 'Verify', 'Prevent'] as const;
 export const causeLabels = ['Id', 'Why', 'Rules', 'Look', 'Look on the peer', 'Shows', 'Fix'] as const;
 
-/** Its id is the name of the file, and each section is a cause. */
+/** The file name gives the symptom's id, and each section describes one cause. */
 export function symptomOf(page: Document, lines?: readonly KnownLine[]): Symptom {
   const prose = new Prose<(typeof symptomLabels)[number]>(page, shared, facts);
   const steps = optionalSteps.flatMap((label) => (prose.has(label) ? [[label.toLowerCase(), prose.text(label)]] : []));

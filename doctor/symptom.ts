@@ -3,16 +3,16 @@ import type { KnownLine } from './log/log-line';
 
 export interface Symptom {
   readonly id: string;
-  /** As a person would say it. */
+  /** The symptom in a user's words. */
   readonly title: string;
-  /** What it looks like in logs and in the product. */
+  /** How the symptom appears in logs and in the application. */
   readonly looksLike: string;
   /** Most likely first. */
   readonly hypotheses: readonly Hypothesis[];
-  /** The lines by which a log shows it. A line may also suggest causes of other symptoms. */
+  /** The log lines that indicate this symptom. A line may also suggest causes of other symptoms. */
   readonly lines?: readonly KnownLine[];
   readonly steps: Steps;
-  /** What a test shows once the bug is fixed. */
+  /** How to verify that the bug is fixed. */
   readonly verify: string;
   /** The test or alert that catches a regression. */
   readonly prevent: string;
@@ -25,7 +25,7 @@ export interface Steps {
   readonly quorum?: string;
   readonly timing?: string;
   readonly trace?: string;
-  /** What to look at in Observer. */
+  /** Instructions for inspecting a node in Observer. */
   readonly observe?: string;
   readonly partition?: string;
 }
@@ -34,15 +34,15 @@ export interface Hypothesis {
   /** Stable, and unique in the catalogue. */
   readonly id: string;
   readonly cause: string;
-  /** How the cause makes the symptom. */
+  /** How the cause produces the symptom. */
   readonly why: string;
-  /** Rules that look for it in the code. */
+  /** Ids of the lint rules that detect this cause. */
   readonly rules: readonly string[];
-  /** A look at the running system, in IEx on one of its nodes, and what it shows if this is the cause. */
+  /** A command that confirms the cause, to run in IEx on a node. `shows` describes the expected output. */
   readonly look: string;
-  /** `look` is a shell command instead. Either kind may have the placeholders of `causes.ts`, and never prints a cookie. */
+  /** Set if `look` is a shell command. Either kind may contain the placeholders of `placeholders.ts`, and must never print a cookie. */
   readonly shell?: true;
-  /** `look` tells something only on the node at fault, which is `PEER` if that is known. */
+  /** Set if `look` must run on the faulty node, which is `PEER` if known. */
   readonly onPeer?: true;
   readonly shows: string;
   readonly fix: string;

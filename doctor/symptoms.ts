@@ -35,7 +35,7 @@ import { remoteCallFails } from './symptoms/remote-call-fails';
 import { secondNodeFailsToBoot } from './symptoms/second-node-fails-to-boot';
 import { shellCannotAttach } from './symptoms/shell-cannot-attach';
 
-/** The symptoms, those that people report most first. */
+/** All symptoms, the most frequently reported first. */
 export const symptoms: readonly Symptom[] = [
   nodesDoNotConnect,
   symptomOf(duplicateLeaders),

@@ -1,4 +1,4 @@
-/** The disk of this machine. */
+/** Implements `FileSystem` for the local disk. */
 
 import { closeSync, constants, type Dirent, fstatSync, openSync, readdirSync, readSync, realpathSync, type Stats, statSync } from 'node:fs';
 import { decodeText, type Encoding, encodeText } from '../core/text/encoding';
@@ -14,7 +14,7 @@ import {
   type Unreadable,
 } from '../core/workspace/files';
 
-/** It answers at once. */
+/** A `FileSystem` whose methods are synchronous. */
 export interface Disk extends FileSystem {
   list(directory: string): readonly Entry[] | Unreadable | Missing;
   read(file: string): Source;
@@ -22,7 +22,7 @@ export interface Disk extends FileSystem {
 }
 
 export const disk: Disk = {
-  // As git has it by default.
+  // Matches git's default.
   ignoresCase: process.platform === 'win32' || process.platform === 'darwin',
   list(directory) {
     try {
@@ -41,7 +41,7 @@ export const disk: Disk = {
   stat(place) {
     try {
       const found = statSync(place, { throwIfNoEntry: false });
-      // Only the native call gives the letter case that the disk has, as git does.
+      // Only the native `realpath` returns the letter case stored on disk, which is the one that git reports.
       return found && { kind: kindOf(found), real: slashed(realpathSync.native(place)) };
     } catch {
       return undefined;
@@ -49,21 +49,21 @@ export const disk: Disk = {
   },
 };
 
-/** A path of this system as a place. */
+/** Converts a native path to forward slashes. */
 export function slashed(path: string): string {
   return process.platform === 'win32' ? path.replaceAll('\\', '/') : path;
 }
 
 const kindOf = (found: Dirent | Stats): Followed['kind'] => (found.isFile() ? 'file' : found.isDirectory() ? 'directory' : 'other');
 
-/** Bytes → text, or why they are none. */
+/** Decodes a file's bytes, or returns the reason why they are not usable as text. */
 export function decode(bytes: Buffer): SourceText | NotText {
   if (bytes.length > maxFileSize) return tooLarge(bytes.length);
   const decoded = decodeText(bytes);
   return 'text' in decoded ? { kind: 'text', ...decoded } : { kind: 'not text', ...decoded };
 }
 
-/** The bytes of a source as they stand on the disk. */
+/** Encodes source text for writing to disk. */
 export function bytesOf(text: string, encoding?: Encoding): Buffer {
   return Buffer.from(encodeText(text, encoding));
 }
@@ -73,8 +73,8 @@ function tooLarge(size: number, limit = maxFileSize): NotText {
 }
 
 /**
- * The bytes of a file as they are at one moment, at most `limit` of them. Only of a regular one: a project can hold links to devices, which have no
- * end, and pipes, which may never begin.
+ * Reads a consistent snapshot of a file, rejecting one above `limit` bytes. Reads only regular files: a project may contain links to
+ * devices, which never end, and to pipes, which may block forever.
  */
 export function readRegularFile(file: string, limit = maxFileSize): Buffer | NotText | Unreadable | Missing {
   try {
@@ -128,7 +128,7 @@ const reasons: Readonly<Record<string, string>> = {
   ENOSPC: 'no space left',
 };
 
-/** Why a file or a directory cannot be read or written, in the words of the operating system's errors. */
+/** Returns a readable message for a file system error. */
 export function reasonOf(error: unknown): string {
   return reasons[codeOf(error) ?? ''] ?? (error instanceof Error ? error.message : String(error));
 }

@@ -1,4 +1,4 @@
-/** Absolute paths of this machine. */
+/** Helpers for absolute native paths. */
 import path from 'node:path';
 
 /** Whether `candidate` is `directory` or lies below it; both absolute and normalised. */

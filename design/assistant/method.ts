@@ -1,4 +1,4 @@
-/** The forms in which coding assistants get the text of `method.md`. */
+/** Builds MCP instructions, prompts, a skill and an `AGENTS.md` section for coding assistants from `method.md`. */
 import type { Section } from '../shared/learnings';
 import source from './method.md?raw';
 
@@ -68,7 +68,7 @@ ${bodyOf('Tools')}`,
 /** A JSON string is also a YAML string. */
 const frontMatter = (name: string, description: string): string => `---\nname: ${name}\ndescription: ${JSON.stringify(description)}\n---`;
 
-/** In the Agent Skills format. An assistant decides from the description alone whether to load it. */
+/** Returns `SKILL.md` in the Agent Skills format. An assistant decides from the description alone whether to load it. */
 export function skill(): string {
   const description =
     'Reproduces bugs of distributed Elixir on real nodes, and verifies their fixes. Use it for two leaders, lost updates, duplicate jobs, races, nodes that disagree, or state lost in a partition or deploy, and to review or design clustered code.';

@@ -1,4 +1,4 @@
-/** Code and logs as data in a prompt. */
+/** Quotes code and logs for a prompt, so that the assistant reads them as data. */
 import { fenced, languageOf } from '../../core/text/markdown';
 import { mask } from '../../core/text/mask';
 import { maskCode } from '../../core/text/mask-code';
@@ -6,7 +6,7 @@ import { maskCode } from '../../core/text/mask-code';
 const contextLines = 3;
 const maxLineLength = 300;
 
-/** A message or a log, which may contain Elixir. */
+/** Masks secrets in a message or log, which may contain Elixir, and wraps it in a code block. */
 export function quoted(text: string): string {
   return block('text', mask(maskCode(text.split(/\r\n?|\n/), true).join('\n')));
 }
@@ -23,7 +23,7 @@ export function quotedCode(path: string, source: string, line: number): string {
   return block(language, [`# ${path}`, ...numbered].join('\n'));
 }
 
-/** Chats resolve `#tool` and `@name` after white space even inside a fence, so those get a backslash. */
+/** Wraps text in a Markdown code block. Escapes `#tool` and `@name` after white space, which chats resolve even inside a code block. */
 function block(language: string, text: string): string {
   return fenced(language, text.replace(/(?<!\S)[#@](?=[^\s#{])/g, '\\$&'))
     .join('\n')

@@ -1,4 +1,4 @@
-/** Keeps the aliases of a template right under the names of a project. */
+/** Keeps a template's aliases valid when its placeholder names are replaced with the project's. */
 import { masked } from './source';
 
 const declaration = /^( *)alias ([\w.]*\w)(?:\.\{([^}]*)\})?\n(\n?)/gm;
@@ -7,8 +7,8 @@ const root = /(?<![\w.:])[A-Z]\w*/g;
 const lastOf = (module: string) => module.slice(module.lastIndexOf('.') + 1);
 
 /**
- * The template with aliases that still hold once `rename` has put the names in. `alias MyApp.Repo` gets `as: Repo` where the repo has another
- * name. An alias that would hide another module, as `alias Shop.System` does, is written out.
+ * Rewrites the template's aliases so that they stay valid after `rename`. `alias MyApp.Repo` gets `as: Repo` if the repo has another name.
+ * An alias that would shadow another module, such as `alias Shop.System`, is dropped and its uses get the full name.
  */
 export function withSafeAliases(template: string, rename: (text: string) => string): string {
   const hiding = new Map<string, string>();
@@ -31,7 +31,7 @@ export function withSafeAliases(template: string, rename: (text: string) => stri
   return declared.replace(root, (name, at: number) => (isCode(name, at) && hiding.get(name)) || name);
 }
 
-/** Each name with which a module of the template begins, and what it begins with after `rename`. */
+/** Returns the first segment of each module name in the template, before and after `rename`. */
 function rootsIn(template: string, rename: (text: string) => string): readonly (readonly [string, string | undefined])[] {
   const names = new Set([...(masked(template).match(root) ?? []), 'MyApp.Repo', 'MyApp.PubSub']);
   return [...names].map((name) => [name, rename(name).split('.')[0]]);

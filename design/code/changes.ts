@@ -1,4 +1,4 @@
-/** The code of a decision compared with the files that are there: what a host has to create, and what it has to change. */
+/** Compares generated code with the existing files, to tell the host which to create and which to edit. */
 import type { Code, CodeFile } from './types';
 
 export interface Change extends CodeFile {
@@ -10,7 +10,7 @@ export interface Changes {
   readonly created: readonly CodeFile[];
   /** Additions to files of the project: mix.exs, the configuration, the supervision tree. */
   readonly edited: readonly Change[];
-  /** Files of the recipe that exist with another text. They are the user's, and are never overwritten. */
+  /** Generated files that already exist with different content. These belong to the user and are never overwritten. */
   readonly differing: readonly Change[];
 }
 
@@ -26,7 +26,10 @@ export async function changesFor({ files }: Code, read: (path: string) => Promis
   };
 }
 
-/** Why the code must not be applied: it would start or call a module, or rely on a table, that is not the generated one. */
+/**
+ * Returns an error message if a generated module or migration already exists with different content: the rest of the code would then rely
+ * on the wrong module or table.
+ */
 export function conflictIn({ differing }: Changes): string | undefined {
   const paths = differing.map(({ path }) => path).filter((path) => path.startsWith('lib/') || path.includes('/migrations/'));
   if (paths.length === 0) return undefined;

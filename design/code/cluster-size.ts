@@ -2,7 +2,7 @@
 
 const sampleNodes = /^( *)(config .*,) (\w+: )\[:(\w+)@a, :\4@b, :\4@c\]$/gm;
 
-/** A configuration with this many nodes in the place of `[:shop@a, :shop@b, :shop@c]`. */
+/** Replaces the sample list `[:shop@a, :shop@b, :shop@c]` in a config template with `count` nodes. */
 export function withMembers(text: string, count: number): string {
   return text.replace(sampleNodes, (_line, outer: string, call: string, key: string, app: string) => {
     const names = [...'abcdefg'].slice(0, count).map((host) => `:${app}@${host}`);
@@ -11,7 +11,7 @@ export function withMembers(text: string, count: number): string {
   });
 }
 
-/** A partition test or its description for this many nodes: at least three, so that one side is larger, and at most five. */
+/** Adapts a partition test or its description to `count` nodes: at least three, so that one side is larger, and at most five. */
 export function withTestNodes(text: string, count: number): string {
   const size = Math.max(3, Math.min(5, count));
   const minority = Math.floor((size - 1) / 2);

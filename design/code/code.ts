@@ -1,4 +1,4 @@
-/** The code for a decision: a few short files, made of the templates beside this one, which are Elixir. */
+/** Generates the code for a decision from the Elixir templates in the subfolders. */
 import { packageOf } from '../../core/libraries/functions';
 import { recommendedVoters } from '../../core/libraries/quorum';
 import { assume, optionFor } from '../decide/decide';
@@ -39,7 +39,7 @@ export function codeFor({ situation, recommended, chosen = recommended }: Decisi
   return { ...code, notes: [...(isRenamed ? [renamed] : []), ...(limit ? [limit.note] : []), ...code.notes] };
 }
 
-/** The files for an option, where the kind of thing is known or empty. */
+/** Generates the files for an option. `kind` selects the recipe, and may be empty. */
 export function codeOf(option: OptionId, kind: string, name: string, project: ProjectFacts, answers: Answers = {}): Code {
   const absent = absentFor(options[option], answers);
   const key =
@@ -82,7 +82,7 @@ export function codeOf(option: OptionId, kind: string, name: string, project: Pr
   };
 }
 
-/** What is missing for code that works with the nodes of `Node.list/0`. */
+/** Returns warnings for code that relies on `Node.list/0` in a project whose nodes are not connected. */
 function meshNotes({ dependencies, files }: ProjectFacts, { network }: Answers): readonly string[] {
   if (network === 'none') return ['This code needs connected nodes. Without a connection, each node works alone on its own data.'];
   if (!files.has('mix.exs') || dependencies.some((name) => packageOf(name)?.discovery)) return [];
@@ -94,7 +94,7 @@ function noCode(name: string, project: ProjectFacts): Code {
   return { module: `${module}.${camelCase(snakeCase(name) ?? 'thing')}`, repo, files: [], dependencies: [], configuration: [], notes: [] };
 }
 
-/** Tells what to start, where there is something. */
+/** Returns a sentence that lists the children to add to the supervision tree, or undefined if there are none. */
 export function startText({ children = [] }: Pick<Code, 'children'>): string | undefined {
   return children.length === 0 ? undefined : `Your supervision tree must start ${children.map((child) => `\`${child}\``).join(', ')}.`;
 }
@@ -104,7 +104,7 @@ function neverIdle(text: string): string {
   return text.replace(/(?<=^ {2}@idle ).*/m, ':infinity').replace(/\n {2}A process stops after `@idle`.*/, '');
 }
 
-/** Raises the size limit of a cache to the number of entries. */
+/** Raises the template's Cachex size limit to the expected number of entries. */
 function withRoomFor(text: string, { count = 0 }: Answers): string {
   return text.replace(/(?<=Cachex\.Limit\.Scheduled, args: \{)[\d_]+/, (limit) =>
     grouped.format(Math.max(Math.ceil(count), Number(limit.replaceAll('_', '')))).replaceAll(',', '_'),

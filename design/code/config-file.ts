@@ -14,15 +14,15 @@ export interface Setting {
   readonly app: string;
   /** A module, or an atom without its colon. */
   readonly key: string;
-  /** The keywords under the key; none where they are not written out. */
+  /** The keyword items under the key. Empty unless the value is a literal keyword list. */
   readonly options: readonly Range[];
-  /** What follows the key. */
+  /** The source range of the arguments or value after the key. */
   readonly value: Range;
-  /** It applies to tests only. */
+  /** Whether the setting applies only in the test environment. */
   readonly inTest: boolean;
 }
 
-/** Without those for a drill, which replace others and apply nowhere else. */
+/** Parses the `config` calls of a file. Skips overrides that apply only during a drill. */
 export function settingsIn(path: string, text: string): readonly Setting[] {
   const code = masked(text);
   return [...code.matchAll(/(?<![\w.:@])config(?:\(\s*|[ \t]+)(?=:\w)/g)].flatMap(({ index, 0: head }) => {
@@ -46,10 +46,10 @@ export function settingsIn(path: string, text: string): readonly Setting[] {
   });
 }
 
-/** `if config_env() == :test do` or `:test ->`. */
+/** Matches `if config_env() == :test do` or `:test ->`. */
 const testCondition = /\bif\b.*==\s*:test\b|^\s*:test\s*->/;
 
-/** The line that the line at this offset stands directly under; empty at the top level. */
+/** Returns the nearest line above `offset` with less indentation, or an empty range at the top level. */
 function headAbove(code: string, offset: number): Range {
   const depth = indentationAt(code, offset).length;
   let end = offset;
@@ -75,8 +75,8 @@ export class Configuration {
   }
 
   /**
-   * Adds each block of a template to the file of this name, unless the project has that setting; returns where they go and the blocks that were
-   * added or are there word for word. A block begins with a comment or with `config`, after an empty line.
+   * Adds each block of the template to the config file `name`, unless the project already has that setting. A block starts with a comment
+   * or `config` after an empty line. Returns the file's path, and the blocks that were added or already present verbatim.
    */
   add(name: string, template: string, what: string): { readonly path: string; readonly text: string } {
     const forTests = name === 'test.exs';
@@ -95,14 +95,14 @@ export class Configuration {
       );
     const own = blocks.filter((block) => existing.includes(placed(block)) || !this.has(block, forTests)).map(placed);
     const missing = own.filter((block) => !existing.includes(block));
-    // What a configuration imports comes last, so that it wins.
+    // Insert before `import_config`, which must stay last so that imported settings override these.
     const end = /(?:^#.*\n)*^import_config\b/m.exec(existing)?.index ?? existing.length;
     const parts = [existing.slice(0, end), ...missing, existing.slice(end)].map((part) => part.trim()).filter((part) => part !== '');
     if (missing.length > 0) this.draft.edit(path, `${parts.join('\n\n')}\n`, what);
     return { path, text: own.map((block) => `${block}\n`).join('\n') };
   }
 
-  /** Whether the project has its own value for what a block sets. Outside tests, a note says so. */
+  /** Whether the project already configures a key that the block sets. If so, adds a note for the user, except for test settings. */
   private has(block: string, forTests: boolean): boolean {
     for (const { app, key, options } of settingsIn('', block)) {
       const found = this.find(app, key).filter(({ inTest }) => inTest === forTests);

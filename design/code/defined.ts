@@ -2,11 +2,11 @@
 import { closing, masked } from './source';
 import type { CodeFile, Defined, Origin, Reading } from './types';
 
-/** The most folders, source files and migrations that are read, of each. */
+/** Limits the folders, the source files and the migrations to read, each counted separately. */
 const most = 3000;
 const atOnce = 64;
 
-/** Reads `lib` and `test/support`, the files nearest to the top first, and the newest migrations. */
+/** Collects the modules in `lib` and `test/support` (breadth first), and the tables in `structure.sql` and the newest migrations. */
 export async function definedIn({ list, read, peek = read }: Reading, migrationsFolder: string): Promise<Defined> {
   const sources: string[] = [];
   let folders = ['lib', 'test/support'];
@@ -53,11 +53,11 @@ function checksum(text: string): number {
   return sum;
 }
 
-/** Nested modules have their full names. */
+/** Returns the modules and protocols that a file defines. Nested ones get their full names. */
 function modulesIn(text: string): readonly string[] {
   const head = /^[ \t]*def(?:module|protocol)[ (]+([A-Z][\w.]*)\)?(\s+do\b)?/gm;
   const heads = [...text.matchAll(head)];
-  // Most files: nothing has to be scanned.
+  // Fast path: most files have a single top-level module.
   if (heads.length <= 1 && !/^\s/.test(heads[0]?.[0] ?? '')) return heads.map(([, name = '']) => name);
   const code = masked(text);
   const modules: { readonly name: string; readonly end: number }[] = [];
@@ -82,11 +82,11 @@ const step = new RegExp(
   'gi',
 );
 
-/** What a migration does to tables of the default schema on its way up, in order. */
+/** Returns the tables of the default schema that a migration creates, drops or renames, in order. Ignores its rollback code. */
 function stepsIn(text: string): readonly { readonly creates: string | undefined; readonly drops: string | undefined }[] {
   const up = text.replace(/^[ \t]*(?:#|--).*/gm, '').replace(/^([ \t]*)def down\b(?:(?:\(\))?,\s*do:.*|[\s\S]*?^\1end\b)/m, '');
   return [...up.matchAll(step)].flatMap(({ index, 1: a, 2: b, 3: c, 4: d, 5: from, 6: to, 7: sqlFrom, 8: sqlTo }) => {
-    // The second argument of `execute/2` is the way down.
+    // Skip the second argument of `execute/2`, which is the rollback SQL.
     if (/["')],\s*(?:"+|~[sS]\S+)\s*$/.test(up.slice(Math.max(0, index - 80), index))) return [];
     return [{ creates: a ?? b ?? to ?? sqlTo, drops: c ?? d ?? from ?? sqlFrom }];
   });
@@ -100,13 +100,16 @@ const ofLibraries: ReadonlyMap<string, string> = new Map([
 ]);
 
 export interface Collision {
-  /** What exists, and what to do about it. */
+  /** A message that names the existing module or table, with advice. */
   readonly text: string;
-  /** It is in the file that the code would write, which may be the generated one with the user's changes. */
+  /** Whether the existing definition is at the generated file's path, and so may be generated code that the user has edited. */
   readonly inPlace: boolean;
 }
 
-/** The first module or table of the files that exists already. `isNamed` says whether another name for the design would change a name. */
+/**
+ * Finds a module or table in `files` that the project already defines. `isNamed` returns whether a name derives from the design's name, in
+ * which case renaming the design resolves the collision.
+ */
 export function collisionOf(
   files: readonly CodeFile[],
   defined: Defined | undefined,

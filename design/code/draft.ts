@@ -1,4 +1,4 @@
-/** The files of a project while a recipe is written into it, and the notes for what cannot be written. */
+/** An in-memory overlay of the project's files that a recipe writes to, plus notes for the steps left to the user. */
 import { lineEnding } from '../../core/text/positions';
 import { withLineBreaks } from './line-breaks';
 import type { CodeFile } from './types';
@@ -14,12 +14,12 @@ export class Draft {
     return (this.written.get(path)?.text ?? this.existing.get(path))?.replaceAll('\r\n', '\n');
   }
 
-  /** A file of the recipe's own. One that exists with another text is never merged. */
+  /** Adds a generated file. Its text is never merged with an existing file at that path. */
   create(path: string, text: string, what: string): void {
     this.written.set(path, { path, text: /\.exs?$/.test(path) ? withLineBreaks(text) : text, what });
   }
 
-  /** Changes a file that belongs to the project, or creates it. It keeps its line ends. */
+  /** Edits or creates a file that belongs to the project, preserving its line endings. */
   edit(path: string, text: string, what: string): void {
     if (text === this.read(path)) return;
     const before = this.existing.get(path);
@@ -32,7 +32,7 @@ export class Draft {
     });
   }
 
-  /** In the order in which they were first written. */
+  /** The created and edited files, in the order of their first write. */
   get files(): readonly CodeFile[] {
     return [...this.written.values()];
   }

@@ -1,4 +1,7 @@
-/** Whether a project has a library that owns tables. A second migration for them would drop the project's data when it is rolled back. */
+/**
+ * Detects whether a project already uses a library that owns tables. Rolling back a second migration for those tables would drop the
+ * project's data.
+ */
 import { settingsIn } from './config-file';
 import type { Target } from './recipe';
 import { slice } from './source';
@@ -9,12 +12,12 @@ const spellings = {
   fun_with_flags: /fun_?with_?flags/i,
 } as const;
 
-/** The files that show a library. */
+/** Paths of the files that mention a library. */
 export interface Signs {
-  /** mix.exs or mix.lock. */
+  /** `mix.exs` or `mix.lock`, if the library is a dependency. */
   readonly listed: readonly string[];
   readonly configured: readonly string[];
-  /** Without the migration that the recipe wrote in an earlier run. */
+  /** Excludes the migration that the recipe wrote in an earlier run. */
   readonly migrations: readonly string[];
   readonly hasOwnMigration: boolean;
 }
@@ -23,7 +26,7 @@ export function namesLibrary(text: string): boolean {
   return Object.values(spellings).some((spelling) => spelling.test(text));
 }
 
-/** `migration` is the template of the recipe's own. */
+/** Finds the files that mention a library. `migration` is the recipe's migration template, used to recognize earlier output. */
 export function signsOf(name: keyof typeof spellings, migration: string, { project, draft, write }: Target): Signs {
   const spelling = spellings[name];
   const { migrationsFolder = 'priv/repo/migrations', configFolder = 'config' } = project;

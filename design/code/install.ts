@@ -36,7 +36,7 @@ end
 
 type Installed = Pick<Code, 'files' | 'children' | 'dependencies' | 'configuration' | 'notes'>;
 
-/** `write` puts the names of the project into a template. */
+/** Applies a recipe to a draft of the project. `write` renders a template with the project's names. */
 export function install(general: Recipe, project: ProjectFacts, app: string, write: (template: string) => string): Installed {
   const draft = new Draft(project.files);
   const settings = new Configuration(draft, project.configFolder ?? 'config');
@@ -47,7 +47,7 @@ export function install(general: Recipe, project: ProjectFacts, app: string, wri
       write(child),
     );
   const target: Target = { project, app, draft, settings, starts, write };
-  // First, so that it is the file that is shown.
+  // Create the main module first, because the first file is the one shown to the user.
   const [first] = general.pieces;
   if (first?.[0].startsWith('lib/')) draft.create(write(first[0]), write(first[1]), first[2]);
   const recipe = general.adapt?.(general, target) ?? general;
@@ -56,7 +56,7 @@ export function install(general: Recipe, project: ProjectFacts, app: string, wri
   const usesRepo = recipe.needs.includes('oban') || uses(/\bMyApp\.Repo\b/);
   const usesPubSub = uses(/\bMyApp\.PubSub\b/);
   const isKnown = project.files.has('mix.exs');
-  // Also after a first run that created the repo's file and left the edits.
+  // A generated repo that nothing starts does not count: an earlier run created its file but skipped the edits.
   const hasOwnRepo = project.repo !== undefined && (starts('MyApp.Repo') || draft.read(`lib/${app}/repo.ex`) !== write(repoModule));
   const lacksRepo = usesRepo && isKnown && !hasOwnRepo && (project.database ?? 'PostgreSQL') === 'PostgreSQL';
   const lacksPubSub = usesPubSub && isKnown && !starts(pubsubChild) && !(isInUmbrella(project) && project.pubsub !== undefined);
@@ -104,7 +104,7 @@ function isInUmbrella({ configFolder }: ProjectFacts): boolean {
   return configFolder?.startsWith('../') === true;
 }
 
-/** Returns the settings that it adds. */
+/** Adds one template to the draft. Returns its settings if it is a config template, otherwise nothing. */
 function addPiece([path, template, what]: Piece, { project, draft, settings, write }: Target): Code['configuration'] {
   const name = write(path.slice(path.lastIndexOf('/') + 1));
   if (path.startsWith('config/')) return [settings.add(name, write(template), write(what))].filter(({ text }) => text !== '');

@@ -3,14 +3,15 @@
 import type { KindId, OptionId } from '../decide/ids';
 
 /**
- * `note` says what the code leaves to the user. A starting point is written only for an option that the user picks: a recommendation says
- * `instead` what to write, in `steps`. `none` says why there is never code, and what to use.
+ * - `note`: the work that the generated code leaves to the user.
+ * - `instead`, `steps`: shown in place of starter code, which is generated only if the user picks the option explicitly.
+ * - `none`: why code is never generated, and which alternative to use.
  */
 export type Limit = { readonly note: string; readonly instead?: string; readonly steps?: readonly string[] } | { readonly none: string };
 
 type ByOption = Readonly<Partial<Record<OptionId, Limit>>>;
 
-/** `base` is the kind whose job the general code does. */
+/** Marks the generic recipe as starter code. `base` is the kind that this recipe fully implements. */
 const start = (base: KindId, what: string, missing: string): Limit => ({
   note: `This code is a starting point: ${what}. ${missing}`,
   instead: `There is no finished code for this. With this option, \`kind: ${base}\` generates ${what} to build on. ${missing}`,

@@ -13,7 +13,7 @@ const hangingOpener = /^(?:\[(?!\])|%[\w.]*\{|fn\b.*?->)/;
 const newline = (indent: number): string => `\n${' '.repeat(indent)}`;
 const fits = (text: string, column: number): boolean => column + text.length <= lineLength;
 
-/** The text must be formatted apart from the length of its lines. Lines that are also in `original` are the user's, and stay. */
+/** Wraps long lines in otherwise formatted code. Lines that are also in `original` belong to the user and are left alone. */
 export function withLineBreaks(text: string, original = ''): string {
   const isTooLong = (line: string) => !fits(line, 0) && !original.includes(line.trim().replace(/,$/, ''));
   if (!text.split('\n').some(isTooLong)) return text;
@@ -57,7 +57,7 @@ function isStatement(line: string, previous: string): boolean {
   return !/^ *(?:@|\|>)|(?:,| do)$/.test(line) && !/[,=([{:]$/.test(masked(previous));
 }
 
-/** The formatter does not count a final `do`. */
+/** Wraps one line. As in `mix format`, a trailing `do` does not count towards its length. */
 function brokenLine(line: string): string {
   const [, indentation = '', expression = '', end = ''] = /^( *)(.*?)(,| do)?$/.exec(line) ?? [];
   return indentation + layout(expression, indentation.length, indentation.length, end === ',') + end;
@@ -134,7 +134,7 @@ function callWithoutParentheses(name: string, items: readonly string[], indent: 
 function bracketed(open: string, items: readonly string[], indent: number, column: number): string {
   if (open.endsWith('(')) {
     const [positional, keywords] = argumentsOf(items);
-    // The formatter does not count the parenthesis after keywords.
+    // `mix format` does not count the closing parenthesis after keyword arguments towards the line length.
     if (keywords.length > 0 && fits(open + items.join(', '), column)) return open + items.join(', ');
     const head = `${open}${positional.join(', ')},`;
     if (keywords.length > 0 && positional.length > 0 && fits(head, column)) return head + stacked(keywords, indent + 2) + newline(indent);
@@ -145,7 +145,7 @@ function bracketed(open: string, items: readonly string[], indent: number, colum
   return open + stacked(items, indent + 2) + newline(indent);
 }
 
-/** A tuple fills its lines, and keeps its keywords together. */
+/** Lays out tuple items, as many per line as fit. Trailing keywords wrap as one group. */
 function tupleItems(items: readonly string[], indent: number, column: number, end: string): string {
   const [[first = '', ...rest], keywords] = argumentsOf(items);
   let text = layout(first, indent, column);

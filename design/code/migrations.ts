@@ -1,8 +1,8 @@
 /** The file names of generated migrations. */
 
 /**
- * The path of a migration such as `create_seats.exs`. `mix ecto.rollback` undoes the highest version, so a new one comes after all that exist,
- * and no earlier than `now`. One of that name keeps its path: generating twice makes no second migration.
+ * Returns the path for a migration such as `create_seats.exs`. Its version is at least `now` and above all existing ones, because `mix
+ * ecto.rollback` undoes the highest. An existing migration of that name keeps its path, so generating twice adds no duplicate.
  */
 export function migrationPath(folder: string, name: string, paths: Iterable<string>, now: number): string {
   const existing = [...paths].flatMap((path) => {
@@ -18,7 +18,7 @@ function versionAt(time: number): bigint {
   return BigInt(new Date(time).toISOString().replace(/\D/g, '').slice(0, 14));
 }
 
-/** A second later; one more where the version is not a time. */
+/** Returns the timestamp one second later, or `version + 1` if the version is not a timestamp. */
 function versionAfter(version: bigint): bigint {
   const [, ...parts] = /^(\d{4})(\d\d)(\d\d)(\d\d)(\d\d)(\d\d)$/.exec(String(version)) ?? [];
   const time = Date.parse(`${parts.slice(0, 3).join('-')}T${parts.slice(3).join(':')}Z`);

@@ -1,26 +1,25 @@
-/** A mix.exs: what it says of the application and its packages, and the edits that generated code needs in it. */
+/** Reads the application and dependencies from a mix.exs, and makes the edits that generated code needs. */
 import { applyEdits, difference, indentationAt, lineEnding, type Range, type TextEdit } from '../../core/text/positions';
 import { closing, keywordIn, type List, listAt, masked, slice, withItems } from './source';
 import type { Code } from './types';
 
-/** What has to be done to a mix.exs. */
 export interface DependenciesEdit {
   /** Adds the packages that are missing; absent when none is. */
   readonly edit?: TextEdit;
-  /** Names of the packages that it lists already, in whatever version. */
+  /** The requested packages that mix.exs already lists, in any version. */
   readonly present: readonly string[];
 }
 
 /** A package that a mix.exs lists. */
 export interface Listed {
   readonly name: string;
-  /** Absent for one from Git or a path. */
+  /** Absent for a Git or path dependency. */
   readonly requirement?: { readonly text: string; readonly range: Range };
-  /** It has `only:` without `:prod`. */
+  /** Whether the dependency has `only:` without `:prod`. */
   readonly notInProduction: boolean;
 }
 
-/** The OTP application that a mix.exs names; undefined where it says none, as an umbrella's does. */
+/** Returns the `app:` name of a mix.exs, or undefined if it has none, as at an umbrella root. */
 export function applicationOf(text: string): string | undefined {
   const code = masked(text);
   const [, name, attribute] = /(?:^|\[|,)[ \t]*app:\s*(?::([a-z]\w*)|@(\w+))/m.exec(code.replace(/\{[^{}]*\}/g, '')) ?? [];
@@ -54,7 +53,7 @@ export function listedIn(text: string): readonly Listed[] {
   });
 }
 
-/** Adds packages at the end of the list that the function `deps` returns, or that stands under `deps:`. Undefined when there is no such list. */
+/** Appends packages to the list literal in `deps/0`, `deps:` or `@deps`. Returns undefined if there is no such list. */
 export function dependenciesEdit(text: string, dependencies: Code['dependencies']): DependenciesEdit | undefined {
   const plain = lineEnding(text) === '\r\n' ? text.replaceAll('\r\n', '\n') : text;
   const list = returnedList(plain, 'deps') ?? listAfter(masked(plain), /(?:\bdeps:|@deps)\s*\[/);
@@ -66,17 +65,17 @@ export function dependenciesEdit(text: string, dependencies: Code['dependencies'
   return { edit: difference(text, withItems(plain, list, missing).replaceAll('\n', lineEnding(text))), present };
 }
 
-/** `{:ra, "~> 3.1"}`. */
+/** Formats a dependency, such as `{:ra, "~> 3.1"}`. */
 export function dependencyText({ name, requirement }: Code['dependencies'][number]): string {
   return `{:${name}, ${JSON.stringify(requirement)}}`;
 }
 
-/** The text with `mod:` for a module; undefined when `application/0` does not return a list. */
+/** Adds `mod:` to `application/0`. Returns undefined if that function does not return a list literal. */
 export function withCallbackModule(text: string, module: string): string | undefined {
   return withApplicationKey(text, `mod: {${module}, []}`);
 }
 
-/** The text with an application of OTP in `extra_applications`; undefined when that is not a list. */
+/** Adds an OTP application to `extra_applications`. Returns undefined if that is not a list literal. */
 export function withExtraApplication(text: string, name: string): string | undefined {
   const code = masked(text);
   if (new RegExp(`applications:\\s*\\[[^\\]]*(?::${name}\\b|\\b${name}:)`).test(code)) return text;
@@ -98,7 +97,7 @@ function withApplicationKey(text: string, entry: string): string | undefined {
   return applyEdits(text, [{ range: { start: at, end: at }, newText: lines.join(`\n${indentationAt(text, at)}`) }]);
 }
 
-/** The list that a function without arguments begins with. */
+/** Returns the list literal that starts the body of the zero-arity function `name`. */
 function returnedList(text: string, name: string): List | undefined {
   return listAfter(masked(text), new RegExp(`\\bdefp?\\s+${name}\\b\\s*(?:\\(\\s*\\)\\s*)?(?:do\\b|,\\s*do:)\\s*\\[`));
 }

@@ -1,4 +1,4 @@
-/** What generated code is called: the templates say `MyApp`, `my_app`, `Thing` and `thing`. */
+/** Derives the names that replace the template placeholders `MyApp`, `my_app`, `Thing` and `thing`. */
 import { capital } from '../../core/text/words';
 import type { ProjectFacts } from './types';
 
@@ -10,14 +10,14 @@ const taken: ReadonlySet<string> = new Set(
   'application endpoint mailer repo web supervisor pub_sub mix_project peer_cluster nil true false'.split(' '),
 );
 
-/** Latin letters that are not a plain letter with an accent. */
+/** ASCII spellings of the Latin letters that Unicode normalization does not split into a base letter and an accent. */
 const spelled: ReadonlyMap<string, string> = new Map(
   'ß:ss æ:ae œ:oe ø:o ł:l đ:d ð:d þ:th ħ:h ı:i ŋ:ng ŧ:t ĸ:k ə:e ɛ:e ɔ:o ɓ:b ɗ:d ƙ:k ƒ:f'
     .split(' ')
     .map((pair) => [pair.charAt(0), pair.slice(2)]),
 );
 
-/** In lower case, with spaces between the words of camel case, and with Latin letters in ASCII. */
+/** Lowercases the text, splits camel case into words, and converts Latin letters to ASCII. */
 function transliterated(text: string): string {
   return text
     .normalize('NFKD')
@@ -27,12 +27,12 @@ function transliterated(text: string): string {
     .replace(/\p{Letter}/gu, (letter) => spelled.get(letter) ?? letter);
 }
 
-/** Whether a name has letters that a module name cannot have in any form. */
+/** Whether the text has letters that cannot be transliterated to ASCII for a module name. */
 export function losesLetters(text: string): boolean {
   return /(?![a-z])\p{Letter}/u.test(transliterated(text));
 }
 
-/** Puts the names of a project and of a thing, such as `Seat reservations`, into the text or the path of a template. */
+/** Replaces the placeholders in a template's text or path. `thing` is the design's name, such as `seat_reservations`. */
 export function named(template: string, app: string, module: string, thing: string): string {
   const names: Readonly<Record<string, string>> = {
     my_app: app,
@@ -46,14 +46,14 @@ export function named(template: string, app: string, module: string, thing: stri
 
 type Declared = Pick<ProjectFacts, 'app' | 'module' | 'repo' | 'pubsub'>;
 
-/** The names that a project declares, and the usual ones for the rest. */
+/** Returns the project's application, module, repo and PubSub names, with conventional defaults for the missing ones. */
 export function namesOf(project: Declared): Required<Declared> {
   const { app = 'my_app' } = project;
   const module = project.module ?? /^(.*)\.Repo$/.exec(project.repo ?? '')?.[1] ?? camelCase(app);
   return { app, module, repo: project.repo ?? `${module}.Repo`, pubsub: project.pubsub ?? `${module}.PubSub` };
 }
 
-/** As `named`, with the project's own repo and PubSub. */
+/** Like `fillPlaceholders`, but also substitutes the project's own repo and PubSub modules. */
 export function namedFor(template: string, project: Declared, thing: string): string {
   const { app, module, repo, pubsub } = namesOf(project);
   return template
@@ -62,13 +62,13 @@ export function namedFor(template: string, project: Declared, thing: string): st
     .join('');
 }
 
-/** `seat_reservations` and `SeatReservations`. */
+/** Converts `seat_reservations` to `SeatReservations`. */
 export function camelCase(name: string): string {
   const words = name.split('_').filter((word) => word !== '');
   return words.map(capital).join('');
 }
 
-/** As a module and a file may be called; `undefined` when no letter of the alphabet is left. */
+/** Converts text to a snake_case name for a module or file. Returns undefined if no word starts with a Latin letter. */
 export function snakeCase(text: string): string | undefined {
   const words = transliterated(text)
     .split(/[^a-z0-9]+/)
@@ -84,8 +84,8 @@ export function snakeCase(text: string): string | undefined {
 }
 
 /**
- * The name for code that goes beside a module of the project, and so cannot have that module's name: `Shop.Billing` and a lock give
- * `billing_lock`, `Shop.Leader` and a leader `leader_v2`. Any other name stays.
+ * If the design is named after a module, derives a name that does not collide with it: `Shop.Billing` with kind `lock` gives
+ * `billing_lock`, and `Shop.Leader` with kind `leader` gives `leader_v2`. Other names are returned unchanged.
  */
 export function besideModule(name: string, kind: string, project: Pick<ProjectFacts, 'defined'> & Declared): string {
   if (!/^[A-Z]\w*(?:\.[A-Z]\w*)+$/.test(name) && !Object.hasOwn(project.defined?.modules ?? {}, name)) return name;
@@ -107,5 +107,5 @@ export function underscored(module: string): string {
     .toLowerCase();
 }
 
-/** Set in the nodes of a drill: the names of the cluster's nodes, separated by commas. */
+/** The environment variable that a drill sets on its nodes. Holds the comma-separated names of the cluster's nodes. */
 export const drillVariable = 'NETSPLIT_NODES';

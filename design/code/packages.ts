@@ -7,10 +7,10 @@ import type { Draft } from './draft';
 import { dependenciesEdit, dependencyText, listedIn } from './mix-file';
 import type { Code, ProjectFacts } from './types';
 
-/** Packages that another one always brings. */
+/** Maps a package to another that always pulls it in as a dependency. */
 const broughtBy: Readonly<Record<string, string>> = { phoenix_pubsub: 'phoenix', ecto: 'ecto_sql' };
 
-/** What a whole application is built on. Its upgrade is a project of its own, so it gets a note and no edit. */
+/** Packages that a whole application builds on. Upgrading one is a major task, so the user gets a note instead of an edit. */
 const foundations = ['phoenix', 'phoenix_pubsub', 'ecto', 'ecto_sql', 'postgrex', 'jason'];
 
 /** Adds the missing packages to mix.exs and raises requirements that are too low. Returns the missing ones. */

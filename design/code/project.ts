@@ -1,4 +1,4 @@
-/** What a project says by itself. */
+/** Reads the facts that code generation needs from a Mix project's files. */
 import { byAddress } from '../../core/libraries/libcluster';
 import { readLock } from '../../core/libraries/versions';
 import type { Database } from '../decide/project';
@@ -19,7 +19,7 @@ const databases: readonly (readonly [Database, driver: string, adapter: string])
   ['SQL Server', 'tds', 'Tds'],
 ];
 
-/** Reads what there is. Of migrations only the names are kept, unless they make the tables of a library. */
+/** Tolerates missing files. Migrations are recorded with empty text, unless they mention a library that owns tables. */
 export async function projectFacts(reading: Reading): Promise<ProjectFacts> {
   const { read, peek = read, list, now } = reading;
   const files = new Map<string, string>();
@@ -87,7 +87,10 @@ export async function projectFacts(reading: Reading): Promise<ProjectFacts> {
   };
 }
 
-/** Reads the discovery from the configuration and the supervisors. A project that runs Raft already has settled its members' names. */
+/**
+ * Returns the discovery strategy, with its file, if it names nodes by IP address. Skips projects that already run Raft, since their member
+ * names are settled.
+ */
 function discoveryByAddress(setup: ReadonlyMap<string, string>, dependencies: readonly string[]): string | undefined {
   if (dependencies.includes('ra') || dependencies.includes('khepri')) return undefined;
   const sources = [...setup].map(([path, text]) => ({ path, code: withoutAliases(masked(text)) }));
@@ -98,7 +101,7 @@ function discoveryByAddress(setup: ReadonlyMap<string, string>, dependencies: re
   return found && `\`${found.name.replace('Cluster.Strategy.', '')}\` in \`${found.path}\``;
 }
 
-/** The application module and the supervisors below it, as far as their files are named after them. */
+/** Reads the application module and the supervisors below it. Finds only modules at their conventional paths. */
 async function supervisorsOf(app: string, callback: string | undefined, read: Reading['read']): Promise<ReadonlyMap<string, string>> {
   const found = new Map<string, string>();
   for (const path of [...(callback ? [`lib/${underscored(callback)}.ex`] : []), `lib/${app}/application.ex`, `lib/${app}.ex`]) {

@@ -1,4 +1,4 @@
-/** What a recipe is, and the builders that the recipes of several options share. */
+/** Defines recipes (the templates and setup that implement an option), and the builders that several options share. */
 
 import type { Database } from '../decide/project';
 import type { Configuration } from './config-file';
@@ -6,32 +6,32 @@ import type { Draft } from './draft';
 import type { ProjectFacts } from './types';
 
 /**
- * A file: its path with the names of the templates, its text, and what it is for in one sentence. One below `config/` holds settings, which are
- * added to those of the project; `config/test.exs` is for what must be off or different in tests.
+ * One file of a recipe: its path (with placeholders), its template, and its purpose in one sentence. A file under `config/` is merged into
+ * the project's configuration; `config/test.exs` holds the overrides for tests.
  */
 export type Piece = readonly [path: string, template: string, what: string];
 
-/** The repo and the PubSub come with any piece that names `MyApp.Repo` or `MyApp.PubSub`. */
+/** The repo and PubSub are set up automatically if any template mentions `MyApp.Repo` or `MyApp.PubSub`. */
 export interface Recipe {
-  /** The one that is shown comes first. */
+  /** The recipe's files. The first is the one shown to the user. */
   readonly pieces: readonly Piece[];
-  /** What the supervision tree starts, in this order, after the repo and `Phoenix.PubSub`. */
+  /** Child specs to add to the supervision tree, in this order, after the repo and `Phoenix.PubSub`. */
   readonly children?: readonly string[];
   /** Packages from Hex. */
   readonly needs: readonly string[];
-  /** For those of them that must be newer than usual. */
+  /** Version requirements for the packages in `needs` that must be newer than the default. */
   readonly requirements?: Readonly<Record<string, string>>;
   /** Applications of OTP, for `extra_applications`. */
   readonly applications?: readonly string[];
-  /** What it runs on. Without this: PostgreSQL alone if it needs postgrex, and else any. */
+  /** Supported databases. Defaults to PostgreSQL only if the recipe needs postgrex, otherwise to any. */
   readonly databases?: readonly Database[];
-  /** How many of the nodes of a design its configuration lists and its test starts. Without this: the voters of one Raft group. */
+  /** Maps the cluster size to the number of nodes in the generated config and test. Defaults to the voters of one Raft group. */
   readonly members?: (nodes: number) => number;
-  /** It connects the nodes that it needs by itself. */
+  /** Set if the generated code connects its nodes itself, and so needs no discovery library. */
   readonly connectsNodes?: true;
-  /** What the user must do by hand. */
+  /** Manual steps for the user. */
   readonly notes?: readonly string[];
-  /** For a library that the project may use already: extends its setup, and returns what is left to write. */
+  /** A hook for a library that the project may already use. Extends the existing setup, and returns the remainder of the recipe. */
   readonly adapt?: (recipe: Recipe, target: Target) => Recipe;
 }
 
@@ -41,15 +41,15 @@ export interface Target {
   readonly app: string;
   readonly draft: Draft;
   readonly settings: Configuration;
-  /** Whether the supervision tree has this child of a recipe. */
+  /** Whether the supervision tree already starts this child, given with placeholder names. */
   starts(child: string): boolean;
   /** Puts the names of the project into a template. */
   write(template: string): string;
 }
 
 /**
- * The recipes of an option, by kind or by the `recipe` that the kind names. `other` is for every kind that is not named; `no-database` and
- * then `no-cluster` win over the id of a kind. A string in the place of a recipe says why there is nothing to write.
+ * An option's recipes, keyed by kind id or by the `recipe` name that a kind specifies; `other` is the fallback. `no-database`, then
+ * `no-cluster`, take precedence over a kind id. A string instead of a recipe explains why there is no code.
  */
 export interface Recipes {
   readonly [kind: string]: Recipe | string;
@@ -78,12 +78,12 @@ export function inPostgres(template: string, migration: string, what: string, ..
 
 export const processes = ['{Registry, keys: :unique, name: MyApp.Thing.Registry}', '{DynamicSupervisor, name: MyApp.Thing.Supervisor}'];
 
-/** The template of another recipe as the module `MyApp.Thing.<name>`, for the main module to build on. Its tables keep their names. */
+/** Reuses another recipe's template as the submodule `MyApp.Thing.<name>`. Table names are unchanged. */
 export function inner(name: string, template: string, what: string): Piece {
   const text = template.replace(/MyApp\.Thing\b/g, `$&.${name}`).replace(/__MODULE__(?=\.[A-Z])/g, 'MyApp.Thing');
   return [`lib/my_app/thing/${name.toLowerCase()}.ex`, text, what];
 }
 
-/** For a lock whose template holds a key for one call. */
+/** Explains that there is no code for a long-held, renewed lock, where the template holds a key only for one call. */
 export const renewed =
   'There is no code for holding it this long. Write `take`, which stores a holder and an expiry if the key is free, and `renew` and `release`, which check the holder. `held: moment` generates a lock to build on.';

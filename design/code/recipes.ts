@@ -1,4 +1,4 @@
-/** The recipes of every option. Each stands beside its templates; an option without templates says here why it has none. */
+/** The recipes of every option, each defined next to its templates. An option without templates has an explanation here instead. */
 
 import type { OptionId } from '../decide/ids';
 import { recipes as batches } from './batches/recipes';

@@ -6,7 +6,7 @@ import { createMatcher } from '../../core/text/globs';
 import { isListItem, type Snippet } from './snippets';
 import { masked } from './source';
 
-/** The families that are also offered after their bare name, outside functions. */
+/** First words of snippet prefixes that trigger completion without a hyphen, outside functions. */
 const families: readonly string[] = ['ra', 'libcluster'];
 
 export interface Completion {
@@ -55,7 +55,7 @@ function belongsIn({ include, exclude = [] }: Snippet, path: string | undefined)
 }
 
 interface Scope {
-  /** `expression` is the inside of a function, a test, a bracket or an unfinished statement. */
+  /** `expression` means inside a function, a test, a bracket or an unfinished statement. */
   readonly kind: 'file' | 'module' | 'expression';
   hasVariable(name: string): boolean;
 }

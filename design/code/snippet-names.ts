@@ -1,10 +1,10 @@
 /** The project's name in a snippet. A snippet cannot read mix.exs, so it takes the name from the path of its file. */
 import { capital } from '../../core/text/words';
 
-/** What precedes the folder with the name: the one below `lib` or `test`, or else that of the Mix project. */
+/** Matches a path up to the folder that gives the project's name: the one below `lib` or `test`, or else the Mix project's own. */
 const before = '^.*/(?:(?:lib|test)/(?!(?:mix|support|netsplit)/)|(?=[^/]+/(?:lib/|test/|priv/|config/[^/]+exs$)))(?=[a-z][^/]*/)';
 
-/** Matches a whole path in parts. Captures a path without such a folder, a word of the name, and what separates two words. */
+/** Consumes a whole path in successive matches. Group 1: a path without a name folder. 2: a word of the name. 3: a word separator. */
 const parts = `${before}|^(.+)|(?:_web|_umbrella)?/.*|([a-z0-9]+)|(.)`.replace(/\[\^\/\]|\//g, (slash) =>
   slash === '/' ? String.raw`[\/\\]` : String.raw`[^\/\\]`,
 );

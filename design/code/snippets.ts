@@ -47,7 +47,7 @@ export function bodyFor(snippet: Snippet, { project, path, after = '', sources =
   const body = snippet.body.join('\n').replace(/\$0$/, (cursor) => (needsComma ? `,${cursor}` : cursor));
   const sample = withSampleNames(body);
   const existing = existingModule(sample, sources);
-  // The root of an umbrella has no application, but the module that reads the setting names its own.
+  // An umbrella root has no application name, so fall back to the one in the module that reads the setting.
   const app = project?.app ?? existing?.app;
   if (app === undefined) return body;
   const declared = { ...project, app };
@@ -56,17 +56,17 @@ export function bodyFor(snippet: Snippet, { project, path, after = '', sources =
   if (existing) text = text.replace(`:${existing.sample}}`, `:${existing.name}}`);
   text = namedFor(text, declared, 'thing');
   if (path === undefined) return text;
-  // A path cannot show capitals, as in `MyAPI`.
+  // Use the declared namespace, because a path loses capitalization such as `MyAPI`.
   const own = moduleInPath(path).replace(new RegExp(`^${camelCase(app)}(?=(?:Web)?(?:\\.|$))`), module);
   return text.replace(moduleFromPath, () => own.replace(/[$}\\]/g, '\\$&'));
 }
 
-/** Whether `bodyFor` has a use for `sources`. */
+/** Whether the snippet refers to an existing module, which `bodyFor` then looks for in `sources`. */
 export function refersToModule({ body }: Snippet): boolean {
   return referenceIn(withSampleNames(body.join('\n'))) !== undefined;
 }
 
-/** The sample module that a snippet configures or uses as its state machine, and the code by which the real one is recognised. */
+/** Returns the placeholder module that a snippet configures or uses as its state machine, and a pattern that finds the real one. */
 function referenceIn(body: string): { readonly sample: string; readonly evidence: RegExp } | undefined {
   if (body.includes(':MyApp.Machine}')) return { sample: 'MyApp.Machine', evidence: /@behaviour :ra_machine\b/ };
   const [, sample, key] = /^\s*config :\S+, \$\{\d+:(MyApp\.(?!Repo)[\w.]+)\}, (\w+):/m.exec(body) ?? [];
@@ -99,7 +99,7 @@ function moduleAt(code: string, offset: number): string {
   return around.map(([, name]) => name).join('.');
 }
 
-/** The snippets call the repo `Repo`. Its alias is the repo's tab stop, or a mirror of it. */
+/** Adds `as: Repo` to the `alias` line that holds or mirrors the repo's tab stop, because snippets refer to the repo as `Repo`. */
 function withRepoAlias(body: string): string {
   const [, stop] = /\$\{(\d+):MyApp\.Repo\}/.exec(body) ?? [];
   return body.replace(/alias \$\{(\d+)[^}]*\}$/gm, (alias, index) => (index === stop ? `${alias}, as: Repo` : alias));

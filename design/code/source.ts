@@ -9,7 +9,7 @@ export const lineLength = 98;
 
 const closers: Readonly<Record<string, string>> = { '(': ')', '[': ']', '{': '}', '<': '>' };
 
-/** The text with only its code left. */
+/** Replaces comments with spaces, and string, character and sigil literals with `x`. Offsets are preserved. */
 export function masked(text: string): string {
   let code = '';
   for (let found = nextLiteral(text, 0); found; found = nextLiteral(text, code.length)) {
@@ -47,7 +47,7 @@ function interpolationEnd(text: string, from: number): number {
   return at;
 }
 
-/** The commas, `++` and line ends from an offset on that no bracket or block encloses, and last the bracket or `end` that closes this level. */
+/** Yields each comma, `++` and newline at the nesting level of `from`, then the bracket or `end` that closes that level. */
 function* separators(code: string, from: number): Generator<{ readonly token: string; readonly at: number; readonly closes: boolean }> {
   const pattern = /[()[\]{},\n]|<<|>>|\+\+|(?<![\w.:@])(?:do|fn|end)(?![\w?!:])/g;
   pattern.lastIndex = from;
@@ -61,13 +61,13 @@ function* separators(code: string, from: number): Generator<{ readonly token: st
   }
 }
 
-/** Where the bracket or block is closed whose content starts at `from`. */
+/** Returns the offset of the bracket or `end` that closes the construct whose content starts at `from`. */
 export function closing(code: string, from: number): number | undefined {
   for (const { at, closes } of separators(code, from)) if (closes) return at;
   return undefined;
 }
 
-/** The rest of the statement that goes on at `from`. */
+/** Returns the range from `from` to the end of its statement, including continuation lines. */
 export function statementFrom(code: string, from: number): Range {
   for (const { token, at, closes } of separators(code, from)) {
     if (!closes && token !== '\n') continue;
@@ -77,7 +77,7 @@ export function statementFrom(code: string, from: number): Range {
   return trimmed(code, from, code.length);
 }
 
-/** The parts of a range between its own commas, or its own `++`. */
+/** Splits a range at its top-level commas or `++` operators. */
 export function split(code: string, { start, end }: Range, separator: ',' | '++' = ','): readonly Range[] {
   const parts: Range[] = [];
   let from = start;
@@ -111,7 +111,7 @@ export function listAt(code: string, start: number): List | undefined {
   return close === undefined ? undefined : { start, end: close + 1, items: split(code, { start: start + 1, end: close }) };
 }
 
-/** The list that a range is, with nothing before or after it. */
+/** Parses the range as a list literal. Returns undefined if it holds anything before or after the list. */
 export function asList(code: string, range: Range): List | undefined {
   const list = code[range.start] === '[' ? listAt(code, range.start) : undefined;
   return list?.end === range.end ? list : undefined;
@@ -146,7 +146,7 @@ export function withItems(text: string, list: List, added: readonly string[], in
   return edited(before.end, before.end + rest.length, `,${comment}${lines(added, inner)}${comma ?? ''}`);
 }
 
-/** The code with the aliases that it declares written out, and without their declarations. Its offsets differ from those of the text. */
+/** Expands the aliases of `declaredIn` to full module names, and removes `alias` declarations. Offsets are not preserved. */
 export function withoutAliases(code: string, declaredIn = code): string {
   const declaration = /\balias[ (]+([A-Z][\w.]*\w)(?:\.\{([^}]*)\}|,\s*as:\s*(\w+))?/g;
   const aliases = new Map<string, string>();

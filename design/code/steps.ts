@@ -1,11 +1,11 @@
-/** An option's steps are written for its generated code. These are the steps where there is none. */
+/** Adapts an option's implementation steps, which assume generated code, for designs that have none. */
 import { enumerated } from '../../core/text/words';
 import type { KindId, OptionId } from '../decide/ids';
 import type { Recommendation } from '../decide/types';
 import { limitOf } from './limits';
 import type { Code } from './types';
 
-/** A function or an attribute without a module is one of the generated module. */
+/** Matches an unqualified function or attribute in backticks, which refers to the generated module. */
 const ownName = /`(?:[a-z_]+[?!]?(?:\/\d|\([a-z_, ]*\))|@\w+)`/g;
 
 export function withStepsFor(code: Code, kind: KindId, selected: Recommendation): Recommendation {

@@ -5,7 +5,7 @@ import { asList, type List, masked, slice, split, statementFrom, withItems, with
 /** Libraries that an application starts once, under whatever name and options. */
 const startedOnce = ['Oban', 'Cluster.Supervisor'];
 
-/** What tells a child from the others: its name or its key in the configuration, or else its module. */
+/** Identifies a child spec by its `name:` or config key, or else by its module. */
 function identityOf(child: string): string {
   const module = /[A-Z][\w.]*/.exec(child)?.[0] ?? child;
   return startedOnce.includes(module) ? module : (/(?:\bname:|_env!?\(:\w+,) ([A-Z][\w.]*)/.exec(child)?.[1] ?? module);
@@ -15,7 +15,7 @@ function mentions(code: string, module: string): boolean {
   return new RegExp(`(?<![\\w.]|defmodule )${module.replaceAll('.', '\\.')}(?:\\.child_spec\\b|(?![\\w.]))`).test(code);
 }
 
-/** Whether one of these supervisors starts the child, in whatever spelling. */
+/** Whether the source of any of these supervisors mentions the child, directly or through an alias. */
 export function isStarted(supervisors: readonly string[], child: string): boolean {
   return supervisors.some((text) => mentions(withoutAliases(masked(text)), identityOf(child)));
 }
@@ -25,7 +25,10 @@ export function pubsubIn(text: string): string | undefined {
   return /\bPhoenix\.PubSub\b[^{}]*?\bname:\s*([A-Z][\w.]*|:\w+)/.exec(withoutAliases(masked(text)))?.[1];
 }
 
-/** The text of an application with children added: after those in `after`, and before the web server. Undefined when there is no place for them. */
+/**
+ * Adds children to an application module's source, after those in `after` and before the web server. Returns undefined if the list of
+ * children is not found.
+ */
 export function withChildren(text: string, children: readonly string[], after: readonly string[]): string | undefined {
   const code = masked(text);
   const start = /(\s*\|>\s*)?\bSupervisor\.start_link\(\s*/.exec(code);
@@ -46,7 +49,7 @@ export function withChildren(text: string, children: readonly string[], after: r
   const isServer = (range: Range) => /Endpoint\b|\bBandit\b|\bPlug\.Cowboy\b/.test(expanded(range));
   const lists = split(code, value, '++').flatMap((operand) => listLeading(code, operand) ?? []);
   const list = lists.filter(isNeeded).at(-1) ?? lists.find(isServer) ?? lists.at(-1);
-  // What they need may come from a function, and then only the end of the whole list is certain to be late enough.
+  // A prerequisite child may be added by a function. Then only the end of the whole list is certain to come after it.
   const isElsewhere = (child: string) => isStarted([text], child) && !lists.some((one) => mentions(expanded(one), identityOf(child)));
   if (list && !after.some(isElsewhere)) {
     const needed = list.items.map(isNeeded).lastIndexOf(true);
@@ -74,7 +77,7 @@ function pipedInto(code: string, end: number): readonly Range[] {
   return ranges.filter((range) => asList(code, range) ?? /^\w+$/.test(slice(code, range)));
 }
 
-/** The list that an operand is, also where it is piped on, as into `Enum.reject(&is_nil/1)`. */
+/** Returns the operand as a list literal, even if it is piped into a filter such as `Enum.reject(&is_nil/1)`. */
 function listLeading(code: string, operand: Range): List | undefined {
   const pipe = /\]\s*\|>\s*(?:Enum\.(?:reject|filter)|List\.flatten)\b/.exec(slice(code, operand));
   return asList(code, operand) ?? (pipe ? asList(code, { start: operand.start, end: operand.start + pipe.index + 1 }) : undefined);

@@ -1,14 +1,19 @@
-/** How far each recipe was tested: the page, the terminal and the saved evaluation say it. */
+/** Records how thoroughly each recipe was tested, for display in the design page, the terminal and the saved evaluation. */
 import type { OptionId } from '../decide/ids';
 
 export interface Tested {
-  /** CI runs it on real Erlang nodes; it was run against its real library or server; CI runs it against PostgreSQL; or it was not run. */
+  /**
+   * - `nodes`: CI runs the recipe on real Erlang nodes.
+   * - `library`: it was run against its real library or server.
+   * - `postgres`: CI runs it against PostgreSQL.
+   * - `compiled`: none of these.
+   */
   readonly level: 'nodes' | 'library' | 'postgres' | 'compiled';
-  /** What CI does with it, and what was run outside CI. Short: the first screen shows it. */
+  /** Describes the tests in and outside CI. Keep it short: it appears on the first screen. */
   readonly text: string;
 }
 
-/** What the runs outside CI used. */
+/** The versions used for the test runs outside CI. */
 export const versions = {
   Elixir: '1.18.4',
   'Erlang/OTP': '27',
@@ -51,12 +56,15 @@ const compiled: Tested = { level: 'compiled', text: 'Netsplit’s CI only compil
 const settingsOnly: Tested = { level: 'compiled', text: 'Netsplit’s CI only reads its settings.' };
 const withStubs: Tested = { level: 'compiled', text: 'Only compiled, against stubs of its libraries.' };
 
-/** Also generated into a new Phoenix application, which was compiled, migrated, rolled back and tested; then its functions were called. */
+/**
+ * Records a one-off test outside CI: the recipe was generated into a new Phoenix application, which was compiled, migrated, rolled back and
+ * tested, and its functions were called.
+ */
 function inPhoenix(ci: Tested, library: keyof typeof versions, where = 'on one node'): Tested {
   return ranOnce(ci, `in a Phoenix app with ${library} ${versions[library]}, ${where}`);
 }
 
-/** Run with the real library, outside CI and outside a Phoenix application. */
+/** Records a one-off test with the real library, outside CI and without a Phoenix application. */
 function withLibrary(ci: Tested, library: keyof typeof versions, where = 'on one node'): Tested {
   return ranOnce(ci, `with ${library} ${versions[library]}, ${where}`);
 }
@@ -77,7 +85,7 @@ const oban = inPhoenix(compiled, 'Oban');
 const redis = inPhoenix(onRedis, 'Redix');
 const flags = inPhoenix(settingsOnly, 'FunWithFlags');
 
-/** By option, and by the name of the recipe as in `recipes.ts`. Change an entry only after doing what it says. */
+/** Keyed by option, then by recipe name as in `recipes.ts`. Change an entry only after running the test that it describes. */
 export const tested: Readonly<Partial<Record<OptionId, Readonly<Record<string, Tested>>>>> = {
   batches: { presence: sql, counter: sql, 'rate-limit': sql, measurements: sql, other: sql },
   claim: { queue: onPostgres, concurrency: sql, inventory: sql, other: sql },

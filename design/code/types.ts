@@ -1,28 +1,28 @@
-/** What code generation reads of a project, and what it returns. Types only. */
+/** Input and output types of code generation. */
 
 import type { Database } from '../decide/project';
 import type { Tested } from './tested';
 
 export interface Code {
-  /** The module of the thing, as the code names it: `Shop.SeatReservations`. Also where there are no files. */
+  /** The name of the main generated module, such as `Shop.SeatReservations`. Set even if there are no files. */
   readonly module: string;
   /** The Ecto repo that the code uses, or would use: `Shop.Repo`. */
   readonly repo: string;
-  /** The one piece that is shown comes first. */
+  /** The first file is the one shown to the user. */
   readonly files: readonly CodeFile[];
-  /** What the supervision tree has to start, in this order. */
+  /** Child specs that the supervision tree must start, in this order. */
   readonly children?: readonly string[];
-  /** Where there are no files: why none are needed, in one sentence. */
+  /** Explains why there are no files. */
   readonly none?: string;
-  /** There are no files only because the project has them, or because they belong in an application of its umbrella. */
+  /** Set if `files` is empty only because the project already has everything, or because it is an umbrella root. */
   readonly exists?: true;
   /** The packages that the files need and that the project does not list. */
   readonly dependencies: readonly { readonly name: string; readonly requirement: string }[];
   /** Only the settings that the recipe adds, by the file that they go into. */
   readonly configuration: readonly { readonly path: string; readonly text: string }[];
-  /** What the user must do by hand, and what could not be done: sentences with code in backticks. */
+  /** Manual steps, and edits that could not be made: sentences with code in backticks. */
   readonly notes: readonly string[];
-  /** Why the files must not be written: the project has one of their modules or tables elsewhere. It is among the notes too. */
+  /** Why the files must not be written: the project defines one of their modules or tables elsewhere. Repeated in `notes`. */
   readonly refused?: string;
   /** Whether the recipe was run or only compiled; absent where there is no code. */
   readonly tested?: Tested;
@@ -33,9 +33,9 @@ export interface CodeFile {
   readonly path: string;
   /** The whole file. */
   readonly text: string;
-  /** One sentence: what it is for. */
+  /** The file's purpose, in one sentence. */
   readonly what: string;
-  /** The file exists: this is an edit to look at. */
+  /** Set if this is an edit to an existing file, for the user to review. */
   readonly edit?: true;
 }
 
@@ -47,7 +47,7 @@ export interface Defined {
   readonly tables: Readonly<Record<string, Origin>>;
 }
 
-/** What the code builds on, read from the project; nothing of it is needed. Apart from `files` it is JSON. */
+/** Facts about the project that code generation adapts to. Any may be missing or empty. Serializable as JSON, except for `files`. */
 export interface ProjectFacts {
   /** The OTP application: `my_app`. */
   readonly app?: string;
@@ -55,25 +55,25 @@ export interface ProjectFacts {
   readonly module?: string;
   /** The module of its Ecto repo: `MyApp.Repo`. */
   readonly repo?: string;
-  /** What the repo's adapter says, or else the driver in mix.exs or mix.lock. */
+  /** Derived from the repo's adapter, or else from the driver in mix.exs or mix.lock. */
   readonly database?: Database;
   /** The name of its `Phoenix.PubSub`. */
   readonly pubsub?: string;
   readonly phoenix?: boolean;
-  /** The discovery that looks for nodes called `app@<ip>`, with its file. A node with a new address then has a new name. */
+  /** The discovery strategy and its file, if it names nodes `app@<ip>`. A node's name then changes with its address. */
   readonly namedByAddress?: string;
-  /** The root of an umbrella has no code of its own: this is the folder of its applications. */
+  /** `apps_path`, set only at an umbrella root, which has no code of its own. */
   readonly appsPath?: string;
   /** Names of the packages that mix.exs lists. */
   readonly dependencies: readonly string[];
-  /** Every package of mix.lock with its version, also those that other packages bring. Empty for one from Git without a version. */
+  /** The version of every package in mix.lock, including transitive ones. An empty string for a Git dependency without a version. */
   readonly locked?: Readonly<Record<string, string>>;
   /** `config`, unless this is an application of an umbrella. */
   readonly configFolder?: string;
   readonly migrationsFolder?: string;
   /** Paths of the application module and, after it, of the supervisors that it starts. */
   readonly supervisors?: readonly string[];
-  /** The modules and tables that it has. */
+  /** The modules and tables that the project already defines. */
   readonly defined?: Defined;
   /** When the project was read, in milliseconds since 1970: new migrations are dated by it. */
   readonly now?: number;
@@ -81,11 +81,11 @@ export interface ProjectFacts {
   readonly files: ReadonlyMap<string, string>;
 }
 
-/** How a project is read, by paths within it. */
+/** File access to a project, with paths relative to its root. */
 export interface Reading {
   /** The text of a file; undefined where there is none. */
   read(path: string): Promise<string | undefined>;
-  /** As `read`, for the many files that are only searched, where the host has a cheaper way. */
+  /** A cheaper `read`, if the host has one, for the many files that are only searched. */
   peek?(path: string): Promise<string | undefined>;
   /** The names of the files and folders in a folder; none where there is no such folder. */
   list(path: string): Promise<readonly string[]>;

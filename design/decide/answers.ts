@@ -1,4 +1,4 @@
-/** Reads answers of any format into the situations that they describe. */
+/** Parses a design's answers, in either file format, into situations. */
 import { migrate } from './format1/migrate';
 import { entryOf, type Format1, readFormat1 } from './format1/read';
 import { isMapping, type NumberSource, readSituation, type SituationError } from './situation';
@@ -6,14 +6,14 @@ import { isBlank, numberIn } from './spelling';
 import type { Situation } from './types';
 
 export interface ReadAnswers {
-  /** One for format 2; one for each class for format 1. */
+  /** A single situation for format 2; one per data class for format 1. */
   readonly situations: readonly Situation[];
   /** Set for format 1. */
   readonly design?: Format1;
   readonly errors: readonly SituationError[];
 }
 
-/** Without a `version`, the keys tell the format. */
+/** If `version` is missing, infers the format from the keys. */
 export function readAnswers(input: unknown, sourceOf?: NumberSource): ReadAnswers {
   const mapping = isMapping(input) ? input : {};
   const [key = '', version] = entryOf(mapping, 'version') ?? [];
@@ -22,7 +22,7 @@ export function readAnswers(input: unknown, sourceOf?: NumberSource): ReadAnswer
     const { design, errors } = readFormat1(mapping, sourceOf);
     return { situations: migrate(design), design, errors };
   }
-  // The keys of an unknown format mean nothing here, so only its version is reported.
+  // For an unknown version, report only the version: errors about its other keys would be meaningless.
   const isKnown = isBlank(version) || numberIn(version) === 2;
   const { situation, errors } = readSituation(isKnown ? input : { [key]: version }, sourceOf);
   return { situations: [situation], errors };

@@ -1,22 +1,22 @@
-/** What an option guarantees and what it takes to run it. Types only: each Markdown file in `options` fills them for its own option. */
+/** Types for an option's guarantees and operational needs. Each Markdown file in `options` supplies the values for its option. */
 
 import type { KindId } from './ids';
 import type { Answers } from './questions';
 
-/** What an option is used for. */
+/** The use case for which an option is assessed. */
 export interface Use {
   readonly kind: KindId;
-  /** The thing, as part of a sentence: `the stock`. It may be singular or plural. */
+  /** A noun phrase for the data or work being designed, such as `the stock`. May be singular or plural. */
   readonly it: string;
-  /** The answers, with what is assumed where none was given. */
+  /** The user's answers, with defaults for unanswered questions. */
   readonly answers: Answers;
 }
 
-/** A use, with the names that the generated code has. */
+/** A use case, plus the module names of the generated code. */
 export interface NamedUse extends Use {
-  /** `Shop.SeatReservations` */
+  /** The generated module, such as `Shop.SeatReservations`. */
   readonly module: string;
-  /** `Shop.Repo` */
+  /** The Ecto repo, such as `Shop.Repo`. */
   readonly repo: string;
 }
 
@@ -25,21 +25,21 @@ export interface NamedUse extends Use {
  * A saved decision has only the first items of most lists, so the most important comes first.
  */
 export interface Assessment {
-  /** Two to four each. */
+  /** Two to four pros, and two to four cons. */
   readonly pros: readonly string[];
   readonly cons: readonly string[];
   /** Where reads and writes go. */
   readonly reads: string;
   readonly writes: string;
-  /** The number of members that vote, or one sentence on what decides without a quorum of the nodes. */
+  /** The number of voting members or, for an option without a node quorum, one sentence on how writes are decided. */
   readonly quorum: { readonly voters: number; readonly of: string } | string;
-  /** What happens when a node or the service is lost. Partitions are in `Option.partition`; losing voters follows from `quorum`. */
+  /** The effects of losing a node or the service. Partitions are covered by `Option.partition`, and lost voters by `quorum`. */
   readonly failures: readonly { readonly when: string; readonly result: string }[];
-  /** What prevents a split brain, or how the two sides are merged. */
+  /** How a split brain is prevented, or how the two sides are merged. */
   readonly splitBrain: string;
   /** How a node or an operator notices a partition. */
   readonly detection: string;
-  /** What depends on clocks, and what protects it from drift; absent where nothing does. */
+  /** How the option depends on clocks and is protected from drift. Absent if it does not depend on them. */
   readonly clocks?: string;
   /** Set where `clocks` only explains why offsets between wall clocks do not matter. */
   readonly ignoresSkew?: boolean;
@@ -47,12 +47,12 @@ export interface Assessment {
   readonly migration: readonly string[];
   /** Tests with their expected results, a partition among them. */
   readonly testing: readonly string[];
-  /** How to cut a client off in staging, where a proxy in front of the service does not. */
+  /** How to cut a client off in staging, if a proxy in front of the service cannot do it. */
   readonly staging?: string;
-  /** What to measure, with the call or query, and when to alert. */
+  /** Metrics to watch, each with its call or query and an alert condition. */
   readonly monitoring: readonly { readonly signal: string; readonly alert: string }[];
   /** Where to look first when it misbehaves. */
   readonly debugging: string;
-  /** How to go back, in order, and what cannot be undone. */
+  /** Rollback steps in order, including anything that cannot be undone. */
   readonly rollback: readonly string[];
 }

@@ -8,7 +8,7 @@ export function hasCapChoice({ requires: [need], onlyCopies }: Kind): boolean {
   return need !== 'None' && !onlyCopies;
 }
 
-/** The answer that an option implements. */
+/** Returns whether an option refuses or continues writes on a node that is cut off. */
 export function capAnswerOf({ cutOff, decides }: Option): CapAnswer {
   return cutOff ?? (decides === 'outside' || decides === 'majority' ? 'refuse' : 'continue');
 }
@@ -22,7 +22,7 @@ export function capConflict(option: Option, { partition, nodes }: Answers): stri
     : 'A node that is cut off refuses writes, and here it must go on.';
 }
 
-/** `Refuse (assumed). With …`, for the terminal, documents and assistants. */
+/** Formats the choice for the terminal, documents and assistants: `Refuse when cut off (assumed). …`. */
 export function capChoiceText({ answer, given, otherwise }: CapChoice): string {
   return `${answer === 'refuse' ? 'Refuse' : 'Go on'} when cut off${given ? '' : ' (assumed)'}. ${otherwise}`;
 }

@@ -1,4 +1,4 @@
-/** What to do with one thing that a cluster keeps or runs, and what to ask next. */
+/** The design engine: recommends an option for one use case, and picks the next question to ask. */
 
 import { capital } from '../../core/text/words';
 import type { Use } from './assessment';
@@ -15,18 +15,21 @@ import type { CapChoice, Considered, Decision, Question, Recommendation, Situati
 
 export { optionFor };
 
-/** How many questions are asked after the first, though others may still be answered, and how many assumptions a document names. */
+/** Limits the questions asked after the kind (the user may still answer more), and the assumptions that a document lists. */
 export const mostAsked = 5;
 
-/** What a conversation asks next. */
+/** Returns the next question for an interactive session, or undefined if there is none or the limit is reached. */
 export function askedNext({ situation, next }: Decision, given: Situation): Question | undefined {
   return Object.keys(given).filter((id) => id in questions && situation[id] !== undefined).length < mostAsked ? next : undefined;
 }
 
-/** A question is asked if at least this share of people would get another answer. */
+/** A question is asked only if it would change the result for at least this estimated share of users. */
 const worthAsking = 0.05;
 
-/** The answer for a situation. `project` is what its files say: it counts like an answer, but not as a question that was asked. */
+/**
+ * Ranks the options for a situation. `project` holds answers inferred from the project's files: they affect the ranking, but do not count
+ * towards the question limit.
+ */
 export function decide(situation: Situation, project: Situation = {}): Decision {
   const known = { ...project, ...situation };
   const use = useOf(known);
@@ -37,14 +40,15 @@ export function decide(situation: Situation, project: Situation = {}): Decision 
   const [first, ...others] = rank(kind, assumed);
   const chosen = (fits(first) ? others : [first, ...others]).find(({ option }) => option === known.option);
 
-  // Where replicas in memory win or could win, durability is asked about, whatever the kind.
+  // If in-memory replicas win or could win, the durability questions are candidates for every kind.
   const isInMemory = optionFor(kind, first.option, assumed).keeps === 'copies';
   const open = new Set([
     ...Object.keys({ ...kind.normal, ...granted }),
     ...(isInMemory ? ['survives'] : []),
     ...('rolling' in assumed ? ['rolling'] : []),
   ]);
-  // What nobody has answered, and would change the recommendation. What people would regret most comes first: how many get another answer, and how much better it is.
+  // Find the unanswered questions that could change the recommendation. They are ordered by expected regret: the share of users who would
+  // get another result, times the score that they would gain.
   const telling = ([...open] as QuestionId[]).flatMap((id) => {
     if (answers[id] !== undefined) return [];
     const changes = questions[id].usual.flatMap(([value, share]) => {
@@ -99,7 +103,10 @@ export function recommendedFor(use: Use, first = rank(kinds[use.kind], use.answe
   return { ...recommendation(first, use), ...(!fits(first) && { sentence: 'Nothing fits well here.', why: first.why }) };
 }
 
-/** Warns first of a table that grows to billions of rows. Only kinds that add a row for each change have a usual retention. */
+/**
+ * Prepends a warning if the table would reach a billion rows. Applies only to kinds with a default retention (`days`), which are those that
+ * add a row per change.
+ */
 function withGrowth(one: Recommendation, { kind, answers }: Use, given: Answers): Recommendation {
   const { writesPerSecond = 0, days = 0 } = answers;
   const billions = (writesPerSecond * 86_400 * days) / 1e9;
@@ -111,17 +118,16 @@ function withGrowth(one: Recommendation, { kind, answers }: Use, given: Answers)
   return { ...one, watch: [warning, ...one.watch].slice(0, 5) };
 }
 
-/** What options build on, whatever the kind. */
 const granted: Answers = { network: 'private', disks: true };
 
-/** The answers, and what is taken for granted beside them. */
+/** Fills in unanswered questions with the common defaults, the kind's defaults and the implied answers. */
 export function assume(kind: Kind, given: Answers): Answers {
   const { normal, implied } = kind;
   const answers = given.partition && !hasCapChoice(kind) ? answersOf({ ...given, partition: undefined }) : given;
   const assumed = { ...granted, ...normal, ...implied?.({ ...normal, ...answers }), ...answers };
-  // A team that lets both sides go on accepts duplicates, unless it says otherwise.
+  // Continuing on both sides of a partition implies accepting duplicates, unless `twice` was answered explicitly.
   if (answers.partition === 'continue' && assumed.twice === 'damage') assumed.twice = answers.twice ?? 'merges';
-  // Replicas in memory survive only a rolling deploy, which is not taken for granted.
+  // In-memory replicas survive only a rolling deploy, so do not assume one.
   if (assumed.survives && Object.keys(kind.fits).some((id) => options[id as OptionId].keeps === 'copies')) assumed.rolling ??= false;
   return assumed;
 }
@@ -139,12 +145,12 @@ function isKind(value: unknown): value is KindId {
   return typeof value === 'string' && Object.hasOwn(kinds, value);
 }
 
-/** The option that the code, the evaluation and the simulation are about: the one that was picked, or else the recommended one. */
+/** Returns the option used for code, evaluation and simulation: the user's pick, or else the recommendation. */
 export function selectedIn({ chosen, recommended }: Decision): Recommendation | undefined {
   return chosen ?? recommended;
 }
 
-/** What a situation uses its option for; undefined while the kind is not known. */
+/** Returns the situation's use case with defaults filled in, or undefined if its kind is not known yet. */
 export function useOf(situation: Situation): Use | undefined {
   const { kind, name } = situation;
   return isKind(kind) ? { kind, it: name ?? kinds[kind].it, answers: assume(kinds[kind], answersOf(situation)) } : undefined;
@@ -188,7 +194,10 @@ export function isUndecided({ nothingFits, chosen }: Decision): boolean {
   return nothingFits !== undefined && chosen === undefined;
 }
 
-/** The given answers that the kind never asks for, and whose other values change no score, reason or step of any option here. */
+/**
+ * Returns the answered questions that are irrelevant: the kind never asks them, and no typical value changes any option's score, reason or
+ * steps.
+ */
 export function withoutEffect(situation: Situation): readonly QuestionId[] {
   const use = useOf(situation);
   if (!use) return [];
@@ -200,7 +209,7 @@ export function withoutEffect(situation: Situation): readonly QuestionId[] {
     );
   };
   const given = outcome({});
-  // The numbers of nodes and entries also size the code.
+  // `nodes` and `count` always matter, because they set sizes in the generated code.
   const used = ['nodes', 'count', ...Object.keys({ ...kind.normal, ...granted })];
   return (Object.keys(answersOf(situation)) as QuestionId[]).filter(
     (id) => !used.includes(id) && questions[id].usual.every(([value]) => outcome({ [id]: value }) === given),

@@ -1,4 +1,4 @@
-/** What the Markdown of an option may name in its placeholders and conditions, beside the id of a kind: `## If cache`. */
+/** The variables available to placeholders and conditions in an option's Markdown. The kind's id is one too, as in `## If cache`. */
 import { fullMeshEnd, fullMeshLimit } from '../../core/libraries/erlang';
 import { quorumDefect } from '../../core/libraries/horde';
 import { majority, recommendedVoters } from '../../core/libraries/quorum';
@@ -12,7 +12,7 @@ export function stopsWhenIdle(kind: string | undefined, lives: Answers['lives'] 
   return kind === 'entity' && lives === 'on-demand';
 }
 
-/** The sentence of an option knows no kind, and only its assessment knows `module` and `repo`. */
+/** The use case may be partial: an option's `sentence` passes no kind, and only its assessment passes `module` and `repo`. */
 export function factsOf(
   option: Pick<Option, 'on' | 'mostVoters'>,
   { kind, it = '', module = '', repo = '', answers = {} }: Partial<NamedUse>,

@@ -1,4 +1,4 @@
-/** The ids of the kinds and the options, by which they name each other. The compiler compares them with the two lists. Types only. */
+/** The id types by which kinds and options refer to each other. The compiler checks them against the `kinds` and `options` tables. */
 
 export type KindId =
   | 'inventory'

@@ -8,20 +8,20 @@ export type KindChoice = NonNullable<Question['choices']>[number];
 
 export const kindChoices: readonly KindChoice[] = kindQuestion.choices ?? [];
 
-/** What a search without a match offers: the kind whose questions apply to any state. */
+/** The fallback for a search without matches: the kind whose questions apply to any state. */
 export const generalQuestions: KindChoice = {
   id: 'state',
   text: 'Answer the general questions',
   detail: 'Nothing matches. These apply to any shared state: what you run, and what a conflict costs.',
 };
 
-/** What a list shows for a query: never nothing. */
+/** Returns the kinds that match the query, or the fallback kind if none does. */
 export function offeredKinds(query: string): readonly KindChoice[] {
   const found = searchKinds(query);
   return found.length > 0 ? found : [generalQuestions];
 }
 
-/** What to add to the error about a word that is no kind. */
+/** Returns a hint with similar kinds, to append to an unknown-kind error. */
 export function kindHint(query: string): string {
   const ids = wordsOf(query).length === 0 ? [] : searchKinds(query).map(({ id }) => `\`${id}\``);
   const matches = ids.length === 0 ? '' : ` These match: ${ids.slice(0, 3).join(', ')}.`;
@@ -32,7 +32,7 @@ export function kindHint(query: string): string {
 export function searchKinds(query: string): readonly KindChoice[] {
   const terms = wordsOf(query);
   if (terms.length === 0) return kindChoices;
-  // Alone, a filler is the start of what is being typed.
+  // Keep stop words if the query has nothing else: they may be the start of a longer word.
   const telling = terms.every((term) => filler.test(term)) ? terms : terms.filter((term) => !filler.test(term));
   const isNamed = ({ id, text }: KindChoice) => [id, text].some((name) => wordsOf(name).join() === terms.join());
   return kindChoices
@@ -44,7 +44,7 @@ export function searchKinds(query: string): readonly KindChoice[] {
 
 const filler = /^(?:.|an|and|at|by|each|for|from|in|is|it|my|of|on|or|our|that|the|to|we|with)$/;
 
-/** Each term counts once, in its best field. The start of a word counts less than any whole word outside of the description. */
+/** Sums each term's best match across the fields. A prefix match scores below any whole-word match outside the description. */
 function relevance({ id, text, detail, keywords = [] }: KindChoice, terms: readonly string[]): number {
   const [signs, subjects] = kindWords[id as KindId];
   const fields: readonly (readonly [weight: number, words: readonly string[]])[] = [
@@ -62,7 +62,7 @@ function relevance({ id, text, detail, keywords = [] }: KindChoice, terms: reado
   return terms.reduce((sum, term) => sum + weigh(term), 0);
 }
 
-/** The same for `cache`, `caches`, `cached` and `caching`. */
+/** Reduces `cache`, `caches`, `cached` and `caching` to the same stem. */
 function stemOf(word: string): string {
   return word
     .replace(/ies$/, 'y')

@@ -1,7 +1,7 @@
 /** Everyday words for each kind. Unlike a kind's keywords, they are searched and never shown. */
 import type { KindId } from './ids';
 
-/** `signs` tell the kind in any phrase; `subjects` only suggest it. So "invoice" is money, and "nightly invoice" a job. */
+/** `signs` are strong indicators of the kind, and `subjects` weak ones. So "invoice" finds money, but "nightly invoice" finds job. */
 export const kindWords: Readonly<Record<KindId, readonly [signs: string, subjects: string]>> = {
   inventory: [
     'reserve overbook allocate allocation locker appointment coupon voucher redeem warehouse sku rental parking',

@@ -1,4 +1,4 @@
-/** Makes an option or a kind of its logic and its words, which are a Markdown file in `options` or `kinds`. */
+/** Builds an option or a kind from its TypeScript logic and its texts, which are in a Markdown file in `options` or `kinds`. */
 import { type Document, Prose, type Section } from '../shared/prose';
 import type { Assessment, NamedUse } from './assessment';
 import { factsOf } from './facts';
@@ -7,7 +7,7 @@ import type { Absent, Difference, Kind, Option } from './option';
 import shared from './shared-texts.md';
 import { type Access, consistencyLevels, type Guarantee } from './types';
 
-/** These are the same for every use: only `Decision` knows the answers, and a kind has its own in `kinds`. */
+/** The Markdown fields of an option's outline. Only `Decision` can depend on the answers. A kind's page may override any of them. */
 export const outlineLabels = ['Decision', 'Majority side', 'Minority side', 'After healing', 'Steps', 'Watch', 'References'] as const;
 export const guaranteeLabels = ['CAP', 'Consistency', 'Scope', 'Partition cost', 'Latency', 'Service', 'Sides'] as const;
 const designLabels = [
@@ -24,7 +24,7 @@ const designLabels = [
 ] as const;
 export const assessmentLabels = [...designLabels, 'Migration', 'Testing', 'Staging', 'Monitoring', 'Debugging', 'Rollback'] as const;
 
-/** The sections that replace parts of the outline. */
+/** Titles of the Markdown sections that override outline fields when a cluster, database or second node is missing. */
 export const withoutTitles: Readonly<Record<Absent, string>> = {
   'no-cluster': 'Without a cluster',
   'no-database': 'Without a database',
@@ -33,7 +33,10 @@ export const withoutTitles: Readonly<Record<Absent, string>> = {
 
 type Outline = Pick<Option, 'sentence' | 'partition' | 'steps' | 'watch' | 'references'>;
 
-/** `partition` and `references` are for what a library says: the page replaces parts of the first, and adds to the second. */
+/**
+ * The TypeScript part of an option. `partition` and `references` come from a library's entry: the Markdown may override parts of
+ * `partition`, and appends to `references`.
+ */
 type Logic = Omit<Option, 'name' | 'guarantee' | 'assessment' | keyof Outline> & Partial<Pick<Option, 'partition' | 'references'>>;
 
 export function optionFrom(page: Document, logic: Logic): Option {
@@ -53,7 +56,7 @@ export function optionFrom(page: Document, logic: Logic): Option {
   };
 }
 
-/** Each section has the id of an option as its title, and replaces parts of its outline. What `fits` says is applied after that. */
+/** Builds a kind. Each Markdown section is titled with an option id and overrides that option's outline. Overrides in `fits` win. */
 export function kindFrom(page: Document, kind: Omit<Kind, 'text'>): Kind {
   const fits = { ...kind.fits };
   for (const section of page.sections) {
@@ -68,7 +71,7 @@ export function kindFrom(page: Document, kind: Omit<Kind, 'text'>): Kind {
   return { text: page.title, ...kind, fits };
 }
 
-/** The page has all of it, and a section what it replaces. */
+/** Reads the outline fields: all of them from the top level of the page, or only the overridden ones from a section. */
 function outlineOf(page: Document, logic: Partial<Logic>, section: Section): Partial<Outline> {
   type Label = (typeof outlineLabels)[number];
   const proseFor = (use: Partial<NamedUse>) => new Prose<Label>(page, shared, factsOf(logic, use), section);
@@ -112,7 +115,7 @@ function guaranteeOf(page: Document, prose: Prose<(typeof guaranteeLabels)[numbe
       sides: { majority: access(/^majority reads (\w+), writes (\w+);/), minority: access(/; minority reads (\w+), writes (\w+)$/) },
     }),
   };
-  // JSON has the keys in the order of the page.
+  // Keep the keys in the Markdown's order, which shows in JSON output.
   const isFirst = (page.fields.Service?.[0] ?? Infinity) < (page.fields.Scope?.[0] ?? 0);
   return { cap, consistency, ...(isFirst && optional), ...texts, ...optional };
 }

@@ -1,110 +1,120 @@
-/** What an option and a kind say of themselves; each is a file in `options` or `kinds`, and `rank.ts` compares them. An option's words are Markdown: see `option-page.ts`. */
+/**
+ * Types for options (solutions) and kinds (use cases). Each has a file in `options` or `kinds`, and `rank.ts` scores the options for a
+ * kind. An option's texts are in Markdown: see `option-page.ts`.
+ */
 import type { Assessment, NamedUse, Use } from './assessment';
 import type { OptionId } from './ids';
 import type { Answers, Held, lateness, NumberId, QuestionId, Service } from './questions';
 import type { CapAnswer, Guarantee } from './types';
 
-/** What texts and code may not build on: connections between the nodes, a SQL database, a second node. */
+/** Infrastructure that texts and generated code cannot assume: connected nodes, a SQL database, or a second node. */
 export type Absent = 'no-cluster' | 'no-database' | 'one-node';
 
-/** A way to keep or to run something in a cluster. */
+/** One way to store state or run work in a cluster. */
 export interface Option {
-  /** As in a heading: `Raft with :ra`. */
+  /** The display name, such as `Raft with :ra`. */
   readonly name: string;
-  /** The decision in one sentence, about `it`: `the stock`. */
+  /** Returns the decision in one sentence. `it` names the subject, such as `the stock`. */
   readonly sentence: (it: string, answers: Answers) => string;
-  /** What it runs on beside the nodes themselves; one of them is enough. */
+  /** The external services that the option can run on. Any one of them is enough. */
   readonly on?: readonly Service[] | undefined;
-  /** Why it needs PostgreSQL itself, and not just any SQL database. */
+  /** Why the option needs PostgreSQL rather than any SQL database. */
   readonly postgresOnly?: string;
-  /** Who settles it when two nodes want the same: something outside of the cluster, most of the nodes, each side of a partition or each node for itself, or nobody has to. */
+  /**
+   * Who resolves conflicts between nodes: a service outside the cluster, a majority, each side of a partition, each node on its own, or
+   * nobody, because none arise.
+   */
   readonly decides: 'outside' | 'majority' | 'each-side' | 'each-node' | 'nobody';
   /** The behaviour of a node that is cut off, where it does not follow from `decides`. */
   readonly cutOff?: CapAnswer;
-  /** At most so many nodes vote, also an even number. Without this: the voters that are recommended for one Raft group. */
+  /** The maximum number of voters. Below it every node votes, even if their number is even. Defaults to `recommendedVoters`. */
   readonly mostVoters?: number;
-  /** The nodes must be connected: by distributed Erlang, which trusts every node, or by links that admit only some. */
+  /**
+   * Set if the nodes must be connected: `trusted` needs distributed Erlang, which trusts every peer; `any` also works on an open network.
+   */
   readonly connected?: 'trusted' | 'any';
-  /** What a restart of all nodes, one after the other, leaves of it: `memory` is lost, `copies` are at risk, and `shared` memory is filled again by a service or by other nodes. */
+  /**
+   * Where the data lives, and so whether it survives a rolling restart: `disk` does, `memory` is lost, in-memory `copies` are at risk, and
+   * `shared` is refilled by a service or by other nodes.
+   */
   readonly keeps: 'disk' | 'shared' | 'copies' | 'memory';
-  /** Its copies exist so that every node can read them, and are needed even for data that may be lost. */
+  /** Set if the replicas exist for local reads on every node, and so are needed even for data that may be lost. */
   readonly readEverywhere?: true;
-  /** How late other nodes hear of a change, and why. */
+  /** How long a change takes to reach other nodes, and why. */
   readonly late?: readonly [(typeof lateness)[number], string];
-  /** Why things may arrive in another order. */
+  /** Why the option does not preserve order. */
   readonly unordered?: string;
-  /** What several regions do to it, or a single one. */
+  /** The option's drawback with several regions (`far`), and with a single region (`near`). */
   readonly far?: string | undefined;
   readonly near?: string;
-  /** What it does near the caller although it runs on a service, and so without the latency between regions. */
+  /** The operations that a service-backed option handles near the caller, without cross-region latency. */
   readonly local?: 'reads' | 'requests' | undefined;
-  /** What nodes miss that need each other. */
+  /** The drawback if the nodes need to communicate. */
   readonly apart?: string;
-  /** What is too much of it where duplicates do no harm. */
+  /** Why the option is overkill if duplicates are harmless. */
   readonly harmless?: string;
-  /** Why it can do something twice, where that is not a partition whose sides both act. */
+  /** Why work can run twice, if the cause is not that both sides of a partition act. */
   readonly repeats?: string;
-  /** What it does to requests when nearly all of them read it. */
+  /** The drawback if nearly every request reads the data. */
   readonly busy?: string;
-  /** Why nobody should hold it for so long, or so shortly. */
+  /** The drawback for each hold duration that the option does not suit. */
   readonly held?: Readonly<Partial<Record<Held, string>>>;
-  /** What else speaks against it with these answers. */
+  /** An extra score penalty for the current answers, with its reason. */
   readonly against?: readonly [points: number, why: string];
-  /** Why it does not do the job with these answers. It is then never recommended, whatever else speaks for it. */
+  /** A requirement that the option fails for the current answers. Caps its score below `minFitScore`. */
   readonly lacks?: string;
-  /** What its code leaves to the user with these answers. */
+  /** The work that the generated code leaves to the user, for the current answers. */
   readonly unwritten?: string;
-  /** The setting without which it has no quorum. */
+  /** The setting that the option needs to enforce a quorum, such as Mnesia's `majority: true`. */
   readonly quorumSetting?: string;
-  /** What it sends between the nodes, where it also runs without `connected`. */
+  /** Describes the traffic between nodes of an option that does not require `connected`. */
   readonly sends?: string | undefined;
-  /** What speaks for it with these answers, in the place of the reason that its kind gives. */
+  /** Overrides the kind's reason for choosing this option. */
   readonly why?: string;
-  /** Its recipe in `design/code`, where that is not the one of its kind. */
+  /** The recipe's key in `design/code`, if it differs from the kind's id. */
   readonly recipe?: string;
-  /** The most that it carries, and why: `one primary orders all writes`. */
+  /** Upper limits, each with a reason such as `one primary orders all writes`. Exceeding one rules the option out. */
   readonly most?: Limits;
-  /** Less than this is not worth it, and why. */
+  /** Lower limits, each with a reason. Below one, the option loses points. */
   readonly least?: Limits;
-  /** What each side has while the network is split, and what happens afterwards. */
+  /** The behaviour on each side of a partition, and after it heals. */
   readonly partition: { readonly majority: string; readonly minority: string; readonly heal: string };
   readonly steps: readonly [string, string, string];
   /** At most five things that go wrong in production, with what to do. */
   readonly watch: readonly string[];
   readonly references: readonly string[];
-  /** Its CAP position. */
+  /** Returns the option's CAP position and consistency. */
   readonly guarantee: (use: Use) => Guarantee;
-  /** Its pros, cons and plan. */
+  /** Returns the option's pros, cons and operating plan. */
   readonly assessment: (use: NamedUse) => Assessment;
-  /** What is different where something is absent. */
+  /** Overrides that apply without a cluster, a database or a second node. */
   readonly without?: Readonly<Partial<Record<Absent, Partial<Option>>>>;
 }
 
 type Limits = Readonly<Partial<Record<NumberId, readonly [number, string]>>>;
 
-/** How consistent something has to be. */
 export type Need = 'Strong' | 'Causal' | 'Eventual' | 'None';
 
-/** What a thing is that a cluster keeps or runs. */
+/** A category of use case, such as inventory, a cache or a leader. */
 export interface Kind {
-  /** As in a list: `Stock, seats, quotas`. */
+  /** The label in the list of kinds, such as `Stock, seats, quotas`. */
   readonly text: string;
   readonly detail: string;
-  /** Other words that people search it by. */
+  /** Additional search terms. */
   readonly keywords: readonly string[];
-  /** The consistency that it needs until an answer says otherwise, and the rule that must hold. */
+  /** The default consistency requirement, which answers may change, and the invariant that must hold. */
   readonly requires: readonly [Need, string];
-  /** In a sentence: `the stock`. */
+  /** A noun phrase for use in sentences, such as `the stock`. */
   readonly it: string;
-  /** What is taken for granted until somebody says otherwise. These questions may be asked; those that change nothing are not. */
+  /** Default answers. These questions are asked if their answer could change the result. */
   readonly normal: Answers;
-  /** What is taken for granted instead, given the other answers. */
+  /** Returns defaults that follow from other answers. They override `normal`. */
   readonly implied?: (answers: Answers) => Answers;
-  /** What people reach for first: where it loses, the decision says why. So it does for a Redis that the team runs. */
+  /** Options that users typically try first. If one loses, the decision explains why, as it does for Redis if the team runs it. */
   readonly obvious?: readonly OptionId[];
-  /** Why Redis is not among its options. */
+  /** Why Redis is not an option for this kind. */
   readonly notRedis?: string;
-  /** No request waits for it, so latency between regions counts against no option. */
+  /** Set if no request waits for the work, so cross-region latency to a service or quorum is not penalized. */
   readonly background?: true;
   /** The kind holds copies of a source, and that source makes the CAP choice. */
   readonly onlyCopies?: true;
@@ -112,14 +122,14 @@ export interface Kind {
   readonly asks?: QuestionId;
   /** A question that comes before the others, if it can change the result. */
   readonly asksFirst?: QuestionId;
-  /** How well each option suits it, 0 to 10, with the one reason, and what of the option is different here. */
+  /** For each option: its base score from 0 to 10, the main reason, and any overrides for this kind. */
   readonly fits: Readonly<Partial<Record<OptionId, readonly [number, string, Difference?]>>>;
 }
 
-/** What is different about an option for a kind: always, or with some answers. */
+/** A kind's overrides of an option's fields, either constant or computed from the answers. */
 export type Difference = Partial<Option> | ((answers: Answers) => Partial<Option> | false | undefined);
 
-/** What the answers rule out for an option. One that needs a service brings a database along when none is there, unless nothing can be added. */
+/** Returns the infrastructure that the answers rule out. A database does not count as missing if the option needs a new service anyway. */
 export function absentFor({ on = [] }: Pick<Option, 'on'>, { runs = ['postgres'], network, nodes }: Answers): readonly Absent[] {
   const comesAlong = on.length > 0 && !on.some((service) => runs.includes(service));
   return [

@@ -1,11 +1,11 @@
-/** What the files of a project answer, so that nobody is asked. */
+/** Infers answers from a project's files, so that the user need not be asked. */
 import { packageOf } from '../../core/libraries/functions';
 import type { QuestionId, Service } from './questions';
 import type { Situation } from './types';
 
 const services: readonly Service[] = ['postgres', 'store', 'redis', 'etcd', 'kafka'];
 
-/** SQLite is a file on one node, and no database that nodes share. */
+/** Maps a database to its `runs` answer. SQLite has none: it is a file on one node, which nodes cannot share. */
 const servers = { PostgreSQL: ['postgres'], MySQL: ['mysql'], 'SQL Server': ['mysql'], SQLite: [] } as const;
 
 interface Project {
@@ -16,7 +16,7 @@ interface Project {
   readonly namedByAddress?: string;
 }
 
-/** The situation that mix.exs and the manifests tell: the names of the packages, the application, and how many nodes there are. */
+/** Infers answers from the facts in mix.exs and the deployment manifests, such as the dependencies and the node count. */
 export function situationOf(project: Project): Situation {
   const packages = [...project.dependencies].flatMap((name) => packageOf(name) ?? []);
   const listed = services.filter((one) => packages.some(({ service }) => service === one));

@@ -6,16 +6,16 @@ interface Choice {
   readonly id: string;
   readonly text: string;
   readonly detail: string;
-  /** As part of a sentence: `you run Redis`. */
+  /** The choice as a sentence fragment, such as `you run Redis`. */
   readonly clause: string;
   readonly alone?: true;
 }
 
-/** A question of `types.ts`, with what the engine needs to try its answers and to put them in words. */
+/** A `Question`, plus the data that the engine needs to try typical answers and to phrase them. */
 export type AskedQuestion = {
   readonly text: string;
   readonly help: string;
-  /** Answers that stand for all that people give, each with its share of them, the likeliest first: so that what is likely to matter is asked first. */
+  /** Representative answers with their estimated share of users, likeliest first. Used to ask the most relevant question first. */
   readonly usual: readonly (readonly [AnswerValue, number])[];
 } & (
   | { readonly kind: 'one' | 'many'; readonly choices: readonly Choice[] }
@@ -26,7 +26,7 @@ export type AskedQuestion = {
 export const questionLabels = ['Id', 'Help', 'Kind', 'Usual', 'Yes', 'No', 'Unit', 'Minimum', 'Maximum'] as const;
 export const choiceLabels = ['Id', 'Detail', 'Clause', 'Alone'] as const;
 
-/** By id, in the order of the page. */
+/** Parses the questions, keyed by id, in document order. */
 export function questionsOf(page: Document): Readonly<Record<string, AskedQuestion>> {
   return Object.fromEntries(page.sections.map((section) => entryOf(page, section)));
 }

@@ -1,18 +1,18 @@
-/** What may be asked about a thing, beside what it is. The ids are the format of answers files. */
+/** The design questions other than the kind. Their ids are the keys in answers files. */
 import { type AskedQuestion, questionsOf } from './question-page';
 import page from './questions.md';
 import type { AnswerValue, CapAnswer, Question, Situation } from './types';
 
-/** What a team may run already. */
+/** An external service that a team may already run. */
 export type Service = 'postgres' | 'store' | 'redis' | 'etcd' | 'kafka';
 
-/** How late a change may be on other nodes, the strictest first. */
+/** Acceptable delays until other nodes see a change, strictest first. */
 export const lateness = ['now', 'seconds', 'minutes'] as const;
 
-/** How long one owner has it. */
+/** How long one owner holds a lock, slot or reservation. */
 export type Held = 'moment' | 'job' | 'process' | 'minutes' | 'days' | 'indefinitely';
 
-/** The answers as the engine reads them. What is absent is not known. */
+/** Typed answers for the engine. A missing key means unknown. */
 export interface Answers {
   readonly runs?: readonly (Service | 'mysql' | 'embedded')[];
   readonly network?: 'private' | 'open' | 'none';
@@ -59,14 +59,14 @@ export function answersOf(situation: Situation): Answers {
   return known;
 }
 
-/** Options are written for Postgres. Another SQL database counts as one, and `mysql` stays in the list only where it is the only one. */
+/** Normalizes `runs`. Options are written for Postgres, so `mysql` also adds `postgres`. If both were given, `mysql` is dropped. */
 function servicesIn(value: AnswerValue): readonly AnswerValue[] {
   const given = [value].flat().filter((service) => service !== 'none');
   if (given.includes('postgres')) return given.filter((service) => service !== 'mysql');
   return given.includes('mysql') ? ['postgres', ...given] : given;
 }
 
-/** The question as it is asked. */
+/** Returns a question for display, without the engine's internal fields. */
 export function questionOf(id: QuestionId): Question {
   const { text, help, ...rest } = questions[id];
   if ('choices' in rest) {
@@ -87,10 +87,10 @@ export function clauseOf(id: QuestionId, value: AnswerValue | undefined): string
   return clauses.length === 0 ? 'you run no database or other service' : clauses.join(' and ');
 }
 
-/** Numbers with commas between thousands, whatever the locale. */
+/** Formats numbers with comma thousands separators, regardless of locale. */
 export const grouped = new Intl.NumberFormat('en-US');
 
-/** `200 nodes`, `125,000 changes a second`. */
+/** Formats a number with its question's unit: `200 nodes`, `125,000 changes a second`. */
 export function amountOf(id: QuestionId, value: number): string {
   const question = questions[id];
   const unit = question.kind === 'number' ? question.range.unit : '';

@@ -1,4 +1,4 @@
-/** Scores the options of a kind for a set of answers, and says why. */
+/** Scores a kind's options for a set of answers, with reasons. */
 
 import { capConflict } from './cap-choice';
 import type { OptionId } from './ids';
@@ -13,41 +13,41 @@ export interface Ranked {
   readonly score: number;
   /** The main reason for the score. */
   readonly why: string;
-  /** What the option is worth for the kind, whatever speaks against it here. */
+  /** The reason for the option's base score for this kind, before any drawbacks. */
   readonly reason: string;
-  /** What the answers hold against it, the worst first. */
+  /** The drawbacks that follow from the answers, worst first. */
   readonly drawbacks: readonly string[];
   readonly ruledOut?: true;
 }
 
 type Ranking = readonly [Ranked, ...Ranked[]];
 
-/** An option as its kind describes it. */
+/** An option with its kind's overrides and base score applied. */
 interface Candidate {
   readonly id: OptionId;
   readonly option: Option;
   readonly fit: number;
   readonly reason: string;
-  /** What several regions cost it. */
+  /** The penalty for running in several regions. */
   readonly distance: Objection | undefined;
 }
 
 type Objection = readonly [points: number, why: string];
 
-/** Below this score nothing fits well, and the decision says so. */
+/** The lowest score that counts as a good fit. If no option reaches it, the decision reports that nothing fits. */
 export const fitsWell = 5;
 
-/** Up to this fit, the reason that a kind gives is a reason against the option. */
+/** At or below this base score, the kind's reason argues against the option. */
 const poorFit = 6;
 
-/** An option as it is for a kind, without what the answers rule out. */
+/** Returns the option with the kind's overrides, and those for missing infrastructure, applied. */
 export function optionFor({ fits }: Kind, id: OptionId, answers: Answers): Option {
   const difference = fits[id]?.[2];
   const option = changed(options[id], typeof difference === 'function' ? difference(answers) : difference);
   return absentFor(option, answers).reduce((result, absent) => changed(result, option.without?.[absent]), option);
 }
 
-/** A decision ranks hundreds of options, most of them unchanged, and a copy costs more than the score. */
+/** Copies the option only if there are overrides: a decision scores hundreds of options, and copying costs more than scoring. */
 const changed = (option: Option, change: Partial<Option> | false | undefined): Option => (change ? { ...option, ...change } : option);
 
 /** All options for a kind, the best first, those that are ruled out last. */
@@ -58,15 +58,15 @@ export function rank(kind: Kind, answers: Answers): Ranking {
   });
   const ranked = ordered(candidates, answers);
   if (!answers.regions) return ranked;
-  // Latency that no sound option avoids is a drawback, but no reason to recommend nothing.
+  // If nothing fits, rank again without the penalty for unavoidable cross-region latency. It is still listed as a drawback.
   const waived = (one: Candidate): Candidate => (one.distance && isCentral(one.option) ? { ...one, distance: [0, one.distance[1]] } : one);
   return withoutSharedLatency(ranked[0].score >= fitsWell ? ranked : ordered(candidates.map(waived), answers), candidates);
 }
 
-/** Whether a service or a quorum answers, which cannot be in every region. */
+/** Whether requests go to a service or a quorum, which cannot be local to every region. */
 const isCentral = ({ on, decides }: Option): boolean => on !== undefined || decides === 'majority';
 
-/** Every option on a service pays the same for several regions, unless it answers near the caller. */
+/** Returns the multi-region penalty. It is the same for all service-backed options, unless they respond near the caller. */
 function distanceOf({ background }: Kind, option: Option, { regions, reads }: Answers): Objection | undefined {
   const { far, on, local } = option;
   if (!regions || (background && isCentral(option))) return undefined;
@@ -75,7 +75,7 @@ function distanceOf({ background }: Kind, option: Option, { regions, reads }: An
   return [3, `A call from another region waits for ${namesOf(option)}: 50 to 200 ms.`];
 }
 
-/** A cost that the winner pays too does not explain why another option lost. */
+/** If the winner also has cross-region latency, explains each loser by its next drawback instead. */
 function withoutSharedLatency([first, ...others]: Ranking, candidates: readonly Candidate[]): Ranking {
   const latencyOf = (one: Ranked) => candidates.find(({ id, option }) => id === one.option && isCentral(option))?.distance?.[1];
   const explained = (one: Ranked) =>
@@ -97,7 +97,7 @@ function ordered(candidates: readonly Candidate[], answers: Answers): Ranking {
   return ranked as [Ranked, ...Ranked[]];
 }
 
-/** The best option that gives the guarantee on a service which the team runs. Redis does not where duplicates do damage. */
+/** Returns the best fitting option on a service that the team already runs. Redis does not qualify if duplicates do damage. */
 function runningOption(candidates: readonly Candidate[], answers: Answers): Ranked | undefined {
   const serves = (service: Service) => answers.runs?.includes(service) && (service !== 'redis' || answers.twice !== 'damage');
   return candidates
@@ -107,7 +107,7 @@ function runningOption(candidates: readonly Candidate[], answers: Answers): Rank
     .sort((one, other) => other.score - one.score)[0];
 }
 
-/** The best option on the nodes alone, where the data may be lost and may be late. */
+/** Returns the best option without a service or quorum, provided that the data may be lost and may be stale. */
 function inMemoryOption(candidates: readonly Candidate[], answers: Answers): Ranked | undefined {
   if (answers.survives !== false || (answers.late ?? 'now') === 'now') return undefined;
   return candidates
@@ -146,7 +146,7 @@ function scored({ id, option, fit, reason, distance }: Candidate, answers: Answe
   return { option: id, name, score: Math.max(0, unmet.length > 0 ? Math.min(score, fitsWell - 1) : score), why, reason, drawbacks };
 }
 
-/** The name of the best option that fits without a service or a quorum, where nothing is at stake. */
+/** Returns the name of the best option without a service or quorum, provided that duplicates are harmless and data may be lost. */
 function lighterOption(candidates: readonly Candidate[], answers: Answers): string | undefined {
   if (answers.twice !== 'harmless' || answers.survives !== false) return undefined;
   const light = candidates
@@ -155,7 +155,7 @@ function lighterOption(candidates: readonly Candidate[], answers: Answers): stri
   return light.filter(({ score }) => score > fitsWell).sort((one, other) => other.score - one.score)[0]?.name;
 }
 
-/** Whether an option takes a quorum or a service. A key in a Redis that runs already is light. */
+/** Whether an option needs a quorum or a service. Non-durable use of an existing Redis does not count. */
 function isHeavy({ on, decides, keeps }: Option, { runs = [] }: Answers): boolean {
   if (on?.includes('redis') && runs.includes('redis') && keeps !== 'disk') return false;
   return on !== undefined || decides === 'majority' || decides === 'outside';
@@ -184,7 +184,7 @@ function ruleOut(option: Option, answers: Answers): string | undefined {
   return undefined;
 }
 
-/** The requirements that an option does not meet. One of them keeps it below a sound score. */
+/** Returns the requirements that an option fails. Any of them caps its score below `minFitScore`. */
 function unmetRequirements(option: Option, answers: Answers): readonly Objection[] {
   const { decides, keeps, late, unordered } = option;
   const { runs = [], survives, ordered, offline } = answers;
@@ -204,7 +204,7 @@ function unmetRequirements(option: Option, answers: Answers): readonly Objection
   ]);
 }
 
-/** What speaks against an option here, in points. */
+/** Returns the score penalties that apply to an option for these answers. */
 function objections(option: Option, answers: Answers): readonly Objection[] {
   const { on, decides, keeps, near, apart, least } = option;
   const { runs = [], twice, survives, regions, alone, reads, held } = answers;
@@ -255,12 +255,12 @@ function limitsOf(limits: Option['most']): readonly (readonly [id: NumberId, lim
   return (Object.entries(limits) as [NumberId, readonly [number, string]][]).map(([id, [limit, why]]) => [id, limit, why]);
 }
 
-/** What an option runs on, as part of a sentence. */
+/** Names the services that an option runs on, for use in a sentence. */
 function namesOf({ on }: Option): string {
   return on?.map((service) => services[service].name).join(' or ') ?? 'the owner';
 }
 
-/** What a service is called, and how many points it costs to add one. */
+/** Each service's display name, and the score penalty for having to add it. */
 const services = {
   postgres: { name: 'a SQL database', effort: 4 },
   store: { name: 'a key-value or object store', effort: 4 },

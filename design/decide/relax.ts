@@ -1,11 +1,11 @@
-/** Where nothing fits: which answers would have to change, and what would fit then. */
+/** When no option fits, finds the answers that would have to change, and the option that would then fit. */
 import { type Answers, answersOf, clauseOf, type QuestionId } from './questions';
 import { fitsWell, type Ranked } from './rank';
 import type { AnswerValue, Relaxation } from './types';
 
 type Change = readonly [QuestionId, AnswerValue];
 
-/** Answers that ask for less, the smallest concession first. */
+/** Less demanding answers to each question, the smallest concession first. */
 const easier: Readonly<Partial<Record<QuestionId, readonly AnswerValue[]>>> = {
   partition: ['refuse', 'continue'],
   disks: [true],
@@ -64,10 +64,10 @@ export function relaxations(answers: Answers, bestWith: (changed: Answers) => Ra
 function changesOf(id: QuestionId, answers: Answers): readonly Change[] {
   const [now, values = []] = [answers[id], easier[id]];
   if (now === undefined) return [];
-  // Neither answer to the CAP choice asks for less than the other.
+  // Neither CAP answer is weaker than the other, so always try the opposite one.
   if (id === 'partition') return values.filter((value) => value !== now).map((value) => [id, value]);
   if (typeof now === 'object') {
-    // A service is added to those that run: nobody gives up a database for this.
+    // Add a service to the existing ones instead of replacing them.
     const kept: readonly string[] = now.filter((one) => one !== 'embedded' && !(one === 'postgres' && now.includes('mysql')));
     return values.map(String).flatMap((value) => (kept.includes(value) ? [] : [[id, [...kept, value]] as const]));
   }

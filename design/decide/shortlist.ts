@@ -1,11 +1,11 @@
-/** Which of a decision's options its first screen names. */
+/** Selects the options that a decision's first screen shows. */
 import { fits, rivalIn, useOf } from './decide';
 import { kinds } from './kinds/index';
 import type { Considered, Decision } from './types';
 
 type Loser = Pick<Considered, 'option' | 'name' | 'why'>;
 
-/** What the team would have reached for, unless it is recommended, picked or the runner-up. */
+/** Returns the options that the team would likely have tried first, except the recommended, picked or runner-up option. */
 function obviousLosers(decision: Decision): readonly Loser[] {
   const use = useOf(decision.situation);
   if (!use) return [];
@@ -20,7 +20,7 @@ function obviousLosers(decision: Decision): readonly Loser[] {
   ];
 }
 
-/** Why they lost. Those with one reason share it: `:global or Horde`. */
+/** Explains why the obvious options lost. Options with the same reason share an entry, such as `:global or Horde`. */
 export function whyNot(decision: Decision): readonly Omit<Loser, 'option'>[] {
   const names = new Map<string, readonly string[]>();
   for (const { name, why } of obviousLosers(decision)) names.set(why, [...(names.get(why) ?? []), name]);

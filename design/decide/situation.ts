@@ -1,4 +1,4 @@
-/** Reads a situation from what people and programs write: an answers file, a flag, a message, a kept page. */
+/** Parses and validates a situation from an answers file, a flag, a message or a page's saved state. */
 import { didYouMean } from '../../core/text/nearest';
 import { decide, kindQuestion } from './decide';
 import { options } from './options/index';
@@ -6,7 +6,7 @@ import { amountOf, type QuestionId, questionOf, questions } from './questions';
 import { booleanIn, idIn, isAmbiguousNumber, isBlank, itemsIn, numberIn } from './spelling';
 import type { AnswerValue, Question, Situation } from './types';
 
-/** What is wrong with a part of a situation; `path` is its key, or empty for the whole. */
+/** A validation error. `path` is the offending key, or empty for the whole input. */
 export interface SituationError {
   readonly path: string;
   readonly message: string;
@@ -15,7 +15,7 @@ export interface SituationError {
 /** The answer to a question that somebody was asked and cannot answer: it is not asked again. */
 export const unknown = 'unknown';
 
-/** All that may be answered, what it is first. */
+/** Every question, starting with the kind. */
 export const allQuestions: readonly Question[] = [kindQuestion, ...(Object.keys(questions) as QuestionId[]).map(questionOf)];
 
 /** The text of an unquoted number in a file, by its path: the parsed value has lost the zeros of `1.200`. */
@@ -61,7 +61,7 @@ export function fieldOf(question: Question): Field {
   };
 }
 
-/** Reads a situation: what cannot be used is left out, and named. */
+/** Parses a situation. Invalid values are omitted and reported in `errors`. */
 export function readSituation(
   input: unknown,
   sourceOf?: NumberSource,
@@ -77,7 +77,7 @@ export function readSituation(
   return { situation: rest, errors: [...errors, { path: 'option', message: `Found ${shown(situation.option)}; expected ${wrongOption}` }] };
 }
 
-/** What was expected in the place of a picked option that the kind does not have. */
+/** Returns the "expected …" part of the error if the picked option is not one of the kind's. */
 export function optionError(situation: Situation): string | undefined {
   const { kind, option } = situation;
   if (kind === undefined || option === undefined) return undefined;
@@ -118,7 +118,7 @@ const situationFields: Readonly<Record<string, Field>> = {
     Array.isArray(value) && value.every((line) => typeof line === 'string') ? { value } : { expected: 'a list of strings.' },
 };
 
-/** An answer as it is kept, or what was expected in its place. */
+/** The parsed answer or, on failure, a description of the expected value. */
 export type Read = { readonly value: AnswerValue } | { readonly expected: string };
 
 /** Reads the answer to a question. */
@@ -153,12 +153,12 @@ export function answerTo(question: Question, value: unknown): Read {
   }
 }
 
-/** The same decimal fraction, with another number of digits than three. */
+/** Rewrites an ambiguous number as a clear decimal fraction: `1.200` as `1.2`, and `1.234` as `1.2340`. */
 function decimal(text: string): string {
   return text.trim().endsWith('0') ? String(Number(text)) : `${text.trim()}0`;
 }
 
-/** An answer in the words of its question. */
+/** Formats an answer for display, using the question's choice labels or unit. */
 export function answerText({ id: question, kind, choices = [] }: Question, value: AnswerValue | undefined): string {
   if (value === undefined || value === unknown) return 'Not known';
   if (typeof value === 'boolean') return value ? 'Yes' : 'No';
@@ -171,7 +171,7 @@ export function isMapping(value: unknown): value is Readonly<Record<string, unkn
   return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
-/** A value as an error message quotes it. */
+/** Formats a value for an error message, truncated to 60 characters. */
 export function shown(value: unknown): string {
   const text = typeof value === 'number' ? String(value) : (JSON.stringify(value) ?? 'nothing');
   return text.length > 60 ? `${text.slice(0, 60)}…` : text;

@@ -8,14 +8,14 @@ export function folded(text: string): string {
     .replace(/[\s_-]+/g, '');
 }
 
-/** The id that the text spells, if any. */
+/** Returns the id that the text matches, ignoring case and separators and accepting synonyms. */
 export function idIn(text: unknown, ids: readonly string[]): string | undefined {
   if (typeof text !== 'string') return undefined;
   const word = folded(text).replace(/^:/, '');
   return ids.find((id) => folded(id) === word) ?? ids.find((id) => synonyms.get(id)?.includes(word));
 }
 
-/** Other names of choices, folded. */
+/** Alternative names for choice ids, in the form that `normalizeWord` returns. */
 const synonyms: ReadonlyMap<string, readonly string[]> = new Map([
   ['postgres', ['postgresql', 'pg', 'psql']],
   ['mysql', ['mariadb', 'sqlserver', 'mssql']],
@@ -27,7 +27,7 @@ const synonyms: ReadonlyMap<string, readonly string[]> = new Map([
   ['one-data-centre', ['onedatacenter']],
 ]);
 
-/** A key without a value says nothing. */
+/** Whether a value is missing or only white space, which counts as unanswered. */
 export function isBlank(value: unknown): boolean {
   return value === null || value === undefined || (typeof value === 'string' && value.trim() === '');
 }

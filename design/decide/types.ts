@@ -1,18 +1,18 @@
-/** What a decision is about, and what it says. The kinds, the options and the engine fill these types; terminal, page, document and assistants show them. */
+/** The input and output types of the design engine, shared by the terminal, the design page, documents and assistants. */
 
-/** What is known about one thing that a cluster keeps or runs. Each answer may be missing; the ids are the format of answers files. */
+/** The answers that describe one use case. Any may be missing. The keys are those of answers files. */
 export interface Situation {
-  /** What it is: the first question, and the only one that must be answered. */
+  /** The kind of use case: the first question, and the only required one. */
   readonly kind?: string;
-  /** As the team calls it: `seat reservations`. */
+  /** The team's name for the design, such as `seat reservations`. */
   readonly name?: string;
   /** The OTP application that code is named after: `my_app`. */
   readonly app?: string;
   /** The option that the team picked, where it is not the recommended one. */
   readonly option?: string;
-  /** The design of answers format 1 that it is a part of. The parts are saved in one section. */
+  /** The name of the format 1 design that this situation was migrated from. All parts of a design are saved in one section. */
   readonly design?: string;
-  /** Answers of format 1 without an exact equivalent: `cluster.platform: fly`. They are only shown. */
+  /** Format 1 answers without an exact equivalent, such as `cluster.platform: fly`. Displayed, but not used for ranking. */
   readonly kept?: readonly string[];
   /** The other answers, by the id of their question. */
   readonly [question: string]: AnswerValue | undefined;
@@ -24,45 +24,45 @@ export type AnswerValue = string | number | boolean | readonly string[];
 export interface Question {
   readonly id: string;
   readonly text: string;
-  /** One line: what the answer decides. */
+  /** One line on how the answer affects the decision. */
   readonly help: string;
   readonly kind: 'one' | 'many' | 'number' | 'yes-no';
-  /** For `one` and `many`. */
+  /** Set for the question kinds `one` and `many`. */
   readonly choices?: readonly {
     readonly id: string;
     readonly text: string;
     readonly detail: string;
-    /** Other words that people search it by. */
+    /** Additional search terms. */
     readonly keywords?: readonly string[];
-    /** Of `many`: it excludes the others. */
+    /** In a multiple-choice question, this choice excludes all others. */
     readonly alone?: true;
   }[];
-  /** For `number`. */
+  /** Set for the question kind `number`. */
   readonly range?: { readonly minimum: number; readonly maximum: number; readonly unit: string };
 }
 
-/** The answer in one screen. Each text is a plain sentence; code in backticks. */
+/** The engine's result, sized for one screen. Each text is a plain sentence, with code in backticks. */
 export interface Decision {
   readonly situation: Situation;
-  /** Absent only while it is not known what the thing is. With `nothingFits` it is only the closest option, and its sentence says so. */
+  /** Absent only while the kind is unknown. If `nothingFits` is set, this is merely the closest option, as its `sentence` explains. */
   readonly recommended?: Recommendation;
-  /** Set where no option has a sound score. */
+  /** Set if no option reaches `minFitScore`. */
   readonly nothingFits?: { readonly relax: readonly Relaxation[] };
-  /** The option that `situation.option` picks, where it is not the recommended one. It stays among `others`. */
+  /** The option picked by `situation.option`, if it is not the recommended one. Also listed in `others`. */
   readonly chosen?: Recommendation;
   /** All other options that were considered, best first; those that are ruled out last, with the reason. */
   readonly others: readonly Considered[];
-  /** What was taken for granted because nobody said it, where another answer would change the recommendation. */
+  /** The defaults used for unanswered questions whose answer could change the recommendation. */
   readonly assumed: readonly { readonly question: string; readonly text: string; readonly otherwise: string }[];
   /** The question whose answer can still change the recommendation most; absent when none can. */
   readonly next?: Question;
-  /** Absent where the kind has no such choice. */
+  /** Absent if the kind has no choice between refusing and continuing in a partition. */
   readonly capChoice?: CapChoice;
 }
 
 export type CapAnswer = 'refuse' | 'continue';
 
-/** The answer to the question `partition`. Until one is given, it is what the selected option does. */
+/** The answer to the `partition` question. Defaults to the behaviour of the selected option. */
 export interface CapChoice {
   readonly answer: CapAnswer;
   readonly given: boolean;
@@ -86,14 +86,14 @@ export interface Considered {
   /** The one reason for this score: `Every like would wait for a majority.` */
   readonly why: string;
   readonly guarantee: Guarantee;
-  /** It cannot be used here at all. */
+  /** Set if the option cannot be used at all with these answers. */
   readonly ruledOut?: true;
 }
 
 export interface Recommendation extends Considered {
   /** The decision in one sentence: `Keep the stock in Postgres, and let a constraint refuse the last seat twice.` */
   readonly sentence: string;
-  /** What each side does while the network is split, and what happens afterwards. */
+  /** The behaviour on each side of a partition, and after it heals. */
   readonly partition: { readonly majority: string; readonly minority: string; readonly heal: string };
   /** Exactly three, in order. */
   readonly steps: readonly string[];
@@ -108,13 +108,13 @@ export interface Guarantee {
   readonly cap: 'CP' | 'AP' | 'neither';
   /** `none`: no level applies, because there is no shared state or the copies never converge. */
   readonly consistency: ConsistencyLevel | 'none';
-  /** What the two labels cover and where they stop; for `neither` and `none`, why no label fits. */
+  /** The extent and limits of `cap` and `consistency`. For `neither` and `none`, why no label applies. */
   readonly scope: string;
-  /** What it costs in a partition. */
+  /** The option's cost during a partition. */
   readonly partitionCost: string;
-  /** What it costs in latency without one. */
+  /** The option's latency cost in normal operation. */
   readonly latency: string;
-  /** The service outside of the nodes that holds the data: `Postgres`. Then `majority` is the side that still reaches it, whatever its size. */
+  /** The external service that holds the data, such as `Postgres`. If set, `majority` means the side that reaches it, whatever its size. */
   readonly service?: string;
   /** Absent where nodes neither read nor write through the option, as with a transport. */
   readonly sides?: { readonly majority: Access; readonly minority: Access };
@@ -122,7 +122,7 @@ export interface Guarantee {
 
 export type ConsistencyLevel = (typeof consistencyLevels)[number];
 
-/** What clients get on one side of a partition. */
+/** How reads and writes behave on one side of a partition. */
 export interface Access {
   /** `current`: every acknowledged write is seen. `stale`: an answer that may lack what the other side wrote. */
   readonly reads: 'current' | 'stale' | 'fail';

@@ -1,4 +1,4 @@
-/** Uses of an option that several kinds share, where the option's own sentence and steps describe another use. */
+/** Option overrides that several kinds share, for uses that the option's default sentence and steps do not describe. */
 
 import { etcd as etcdLibrary } from '../../core/libraries/etcd';
 import type { KindId, OptionId } from './ids';
@@ -8,14 +8,14 @@ import { options } from './options/index';
 import { redis } from './options/redis';
 import type { Answers } from './questions';
 
-/** What speaks against a cookie: only one browser has it, and the server sees it only during that browser's requests. */
+/** Penalizes a cookie for shared state: only one browser has it, and the server sees it only during that browser's requests. */
 export function oneBrowser({ shared, offline, twice }: Answers): Partial<Option> {
   if (offline || twice === 'merges')
     return { against: [7, 'A cookie stays in one browser, and here changes from several places must merge.'] };
   return shared ? { against: [7, 'A cookie stays in one browser, and here other devices or the server itself must read it.'] } : {};
 }
 
-/** A node's memory as the only copy: there is no source to load from. */
+/** Overrides for a local cache that holds the only copy, with no source to reload from. */
 export const stickyMemory: Partial<Option> = {
   partition: {
     majority: 'Each node keeps its own entries.',
@@ -41,7 +41,7 @@ export const durableRedis: Partial<Option> = {
   watch: ['A failover can lose acknowledged writes, because replication is asynchronous.'],
 };
 
-/** An option with the code and the texts that it has for another kind, and then with `own`. */
+/** Reuses the recipe, texts and overrides that an option has for another kind, then applies `own`. */
 export function asFor(kind: KindId, { fits }: Pick<Kind, 'fits'>, id: OptionId, own?: Difference): Difference {
   const { guarantee, assessment } = options[id];
   const applied = (difference: Difference | undefined, answers: Answers) =>
@@ -57,7 +57,7 @@ export function asFor(kind: KindId, { fits }: Pick<Kind, 'fits'>, id: OptionId, 
 
 export const expires = { lacks: 'It expires unless it is renewed, and here it must last until its holder leaves.' };
 
-/** Redis as the one that refuses a second holder or a second attempt. */
+/** Overrides for using Redis to reject a second holder or a duplicate request. */
 export function redisDecides({ twice, runs }: Answers): Partial<Option> {
   if (twice === 'damage') return { lacks: 'A Redis failover can let a second one through, and here duplicates do damage.' };
   return runs?.includes('redis') ? {} : { against: [3, 'It is a new service, for a guarantee that a failover can break.'] };
@@ -105,7 +105,7 @@ export const storeLease: Partial<Option> = {
 /** Beyond these, one Raft group is a bottleneck: its leader orders every write, and each voter holds all of the state. */
 export const oneGroup = { writesPerSecond: 10_000, gigabytes: 100 } as const;
 
-/** What speaks against many Raft groups where one is enough. */
+/** Penalizes Multi-Raft if a single Raft group can handle the load. */
 export function needsManyGroups({ writesPerSecond = 0, gigabytes = 0 }: Answers): Partial<Option> {
   const isEnough = writesPerSecond <= oneGroup.writesPerSecond && gigabytes <= oneGroup.gigabytes;
   return isEnough ? { against: [3, 'One Raft group handles this load, without routing or rebalancing.'] } : {};

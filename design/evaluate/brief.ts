@@ -1,4 +1,4 @@
-/** For a saved decision: a line about this design, in place of each general text of the evaluation. */
+/** Short, design-specific texts that replace the evaluation's general ones in a saved decision. */
 import { enumerated } from '../../core/text/words';
 import type { Code } from '../code/types';
 import { consistencyLevels } from '../decide/types';
@@ -87,7 +87,7 @@ function isMesh({ option, use: { answers } }: Subject): boolean {
   return (option.connected === 'trusted' || option.sends !== undefined) && answers.nodes !== 1 && answers.network !== 'none';
 }
 
-/** 0 where the application's nodes do not vote. */
+/** Returns the quorum size, or 0 if the application's nodes do not vote. */
 function majorityOf({ option, assessment }: Subject): number {
   return (option.connected && quorumOf(assessment).majority) || 0;
 }

@@ -1,4 +1,4 @@
-/** How the nodes of a design connect: the answer of the kind `cluster` for the same size and network. */
+/** Describes how a design's nodes connect, based on the recommendation for the kind `cluster` at the same size and network. */
 import { fullMeshLimit } from '../../core/libraries/erlang';
 import { packageOf } from '../../core/libraries/functions';
 import type { ProjectFacts } from '../code/types';

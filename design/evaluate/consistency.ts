@@ -37,7 +37,7 @@ export function consistencyModels({ consistency }: Guarantee): readonly Consiste
   return consistencyLevels.map((level) => ({ level, ...models[level], given: level === consistency }));
 }
 
-/** The level that the answers ask for, and the one that an option gives. */
+/** Returns a sentence that compares the required consistency with the option's guarantee. */
 export function againstNeed(use: Use, guarantee: Guarantee): string {
   const [need] = needOf(use);
   const fallsShort = guarantee.consistency !== 'linearizable' && guarantee.consistency !== 'sequential';

@@ -1,4 +1,4 @@
-/** The full evaluation of a decision: what the options' files say, put together with the answers, the project and the code. */
+/** Builds a decision's full evaluation from the options' Markdown, the answers, the project and the generated code. */
 import { fullMeshLimit } from '../../core/libraries/erlang';
 import type { Code, ProjectFacts } from '../code/types';
 import type { Assessment, NamedUse } from '../decide/assessment';
@@ -21,7 +21,7 @@ import { quorumOf, voterFailures } from './quorum';
 import { currentStateOf, requirementsOf } from './requirements';
 import type { Evaluation } from './types';
 
-/** The selected option, with what it is used for. */
+/** The selected option, with its use case and assessment. */
 export interface Subject {
   readonly use: NamedUse;
   readonly recommended: Recommendation;
@@ -96,7 +96,7 @@ export function evaluate(decision: Decision, code: Code, project: ProjectFacts):
   };
 }
 
-/** From the requirement to the option, what counts against it, and how it compares. */
+/** Explains how the option meets the requirement, its drawbacks, and how it compares with its rival. */
 function rationaleOf(use: NamedUse, decision: Decision, selected: Recommendation): readonly string[] {
   const ranked = rank(kinds[use.kind], use.answers).find(({ option }) => option === selected.option);
   const { guarantee } = selected;
@@ -113,7 +113,7 @@ function rationaleOf(use: NamedUse, decision: Decision, selected: Recommendation
   ];
 }
 
-/** The loads of the situation, if all of them are within the option's limits. */
+/** Returns a sentence that compares the loads with the option's limits, or nothing if any limit is exceeded. */
 function headroom({ most = {}, connected }: Option, { answers }: NamedUse): readonly string[] {
   const loads = (Object.keys(most) as NumberId[]).flatMap((id) => {
     const [value, limit = 0] = [answers[id], most[id]?.[0]];
@@ -126,7 +126,7 @@ function headroom({ most = {}, connected }: Option, { answers }: NamedUse): read
   return [`The scale is within the limits that Netsplit assumes for it: ${within.join(', ')}.`];
 }
 
-/** Says so where the texts name a module for which there is no code. */
+/** Returns a "write it yourself" step if the assessment mentions a module that is not generated. */
 function unwritten({ files, module, none }: Code, assessment: Assessment): readonly string[] {
   if (files.length > 0 || none === undefined || !JSON.stringify(assessment).includes(module)) return [];
   return [`Write \`${module}\` yourself: the functions, limits and log messages in this evaluation describe what it must do.`];

@@ -1,20 +1,20 @@
-/** The CAP position of an option in words and as a place on an axis: the same in the terminal, on the page and in documents. */
+/** Presents an option's CAP position as text and as a point on an axis, for the terminal, the design page and documents. */
 import { type Access, consistencyLevels, type Guarantee, type Recommendation } from '../decide/types';
 
-/** `CP, linearizable`, `Neither CP nor AP`. */
+/** Returns a label such as `CP, linearizable` or `Neither CP nor AP`. */
 export function capLabel({ cap, consistency }: Guarantee): string {
   const label = cap === 'neither' ? 'Neither CP nor AP' : cap;
   return consistency === 'none' ? label : `${label}, ${consistency}`;
 }
 
-/** What the two sides of a partition are called. Where a service holds the data, their size does not matter. */
+/** Names the two sides of a partition: by size or, if a service holds the data, by whether they reach it. */
 export function sideNames({ service }: Guarantee): { readonly majority: string; readonly minority: string } {
   return service === undefined
     ? { majority: 'Majority side', minority: 'Minority side' }
     : { majority: `Side that reaches ${service}`, minority: 'Side that is cut off' };
 }
 
-/** What each side of a partition has, and what happens afterwards, in the order in which it is told. */
+/** Returns a label and description for each side of a partition and for the recovery, in display order. */
 export function sidesOf({ guarantee, partition }: Recommendation): readonly (readonly [side: string, happens: string])[] {
   const names = sideNames(guarantee);
   return [
@@ -24,7 +24,7 @@ export function sidesOf({ guarantee, partition }: Recommendation): readonly (rea
   ];
 }
 
-/** `Reads may be stale`, `Writes fail`. */
+/** Returns labels such as `Reads may be stale` and `Writes fail`. */
 export function accessText({ reads, writes }: Access): { readonly reads: string; readonly writes: string } {
   return {
     reads: { current: 'Reads are current', stale: 'Reads may be stale', fail: 'Reads fail' }[reads],
@@ -33,8 +33,8 @@ export function accessText({ reads, writes }: Access): { readonly reads: string;
 }
 
 /**
- * From 0, the strongest consistency, to 1, full availability: the mean of how weak the level is and how much the cut-off side can still do.
- * Without a level the CAP label decides, and an option that is neither has no place.
+ * Places an option between 0 (strongest consistency) and 1 (full availability): the mean of its level's weakness and the minority's
+ * availability. Without a level it uses the CAP label, and returns undefined for `neither`.
  */
 export function tradeOffPosition({ cap, consistency, sides }: Guarantee): number | undefined {
   if (consistency === 'none' || sides === undefined) return { CP: 0, AP: 1, neither: undefined }[cap];

@@ -1,9 +1,9 @@
-/** What an evaluation quotes of the generated code: its setup, its tests, and the calls that it offers. */
+/** Extracts listings from generated code for the evaluation: setup, test commands and public calls. */
 
 import type { Code } from '../code/types';
 import type { Listing } from './types';
 
-/** Dependencies, settings and children. */
+/** Returns listings of the dependencies, settings and supervisor children to add. */
 export function configurationOf({ dependencies, configuration, children = [] }: Code, app: string): readonly Listing[] {
   return [
     { path: 'mix.exs', text: dependencies.map(({ name, requirement }) => `{:${name}, ${JSON.stringify(requirement)}}`).join(',\n') },
@@ -12,7 +12,7 @@ export function configurationOf({ dependencies, configuration, children = [] }: 
   ].filter(({ text }) => text.trim() !== '');
 }
 
-/** Each command is in backticks. */
+/** Returns the command, in backticks, that runs each generated test or drill. */
 export function generatedTests({ files }: Code): readonly { readonly command: string; readonly what: string }[] {
   const run = (program: string, suffix: string) =>
     files.filter(({ path }) => path.endsWith(suffix)).map(({ path, what }) => ({ command: `\`${program} ${path}\``, what }));
@@ -22,13 +22,13 @@ export function generatedTests({ files }: Code): readonly { readonly command: st
 /** Functions that a supervisor calls, and not the application. */
 const lifecycle = /^(?:start_link|child_spec|setup|init|terminate|handle_\w+)$/;
 
-/** A call of each public function of the first file, below the first sentence of its documentation. */
+/** Lists an example call of each public function in the main module, under the first paragraph of its `@doc`. */
 export function operationsOf({ files: [main] }: Code): Listing | undefined {
   const module = main && /^defmodule (\S+) do$/m.exec(main.text)?.[1];
   if (!main || module === undefined) return undefined;
   const calls = new Map<string, string>();
   const seen = new Set<string>();
-  // Each part ends with the attributes of the function that begins the next.
+  // After the split at `def`, a function's attributes are at the end of the preceding part.
   const parts = main.text.split(/^ {2}def /m);
   parts.slice(1).forEach((part, index) => {
     const name = /^[\w?!]+/.exec(part)?.[0] ?? '';
@@ -41,7 +41,7 @@ export function operationsOf({ files: [main] }: Code): Listing | undefined {
   return calls.size === 0 ? undefined : { path: main.path, text: [...calls.values()].join('\n\n') };
 }
 
-/** What follows the last private function. */
+/** Drops everything before the last `defp`, whose attributes do not belong to the next public function. */
 function attributesAtEnd(text: string): string {
   return text.slice(Math.max(0, text.lastIndexOf('\n  defp ')));
 }

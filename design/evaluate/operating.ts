@@ -1,4 +1,4 @@
-/** What a design has in common with others of its sort: staging tests, debugging tools, known mistakes. Each only where it applies. */
+/** General operating advice (staging tests, debugging tools, common mistakes), filtered by the properties of the option. */
 import type { Assessment } from '../decide/assessment';
 import type { Option } from '../decide/option';
 import type { Guarantee } from '../decide/types';
@@ -6,7 +6,7 @@ import type { Labelled } from '../shared/labelled';
 import { clockSkew, iptablesPartition, remoteObserver, toxiproxyPartition, traceCorrelation } from '../shared/tools';
 import type { Quorum } from './types';
 
-/** How to make the partition that the plan's tests need. */
+/** Returns instructions for creating a partition in staging. */
 export function stagingTests({ connected }: Option, { service }: Guarantee, nodes: number | undefined): readonly string[] {
   const between = nodes === 1 ? 'Tests with several nodes apply before you add a second, or let deploys overlap.' : iptablesPartition;
   return [...(connected === 'trusted' ? [between] : []), ...(service === undefined ? [] : [toxiproxyPartition(service)])];

@@ -1,4 +1,4 @@
-/** What the project has today, and what the answers ask of a design. */
+/** Describes the project's current state, and the requirements that follow from the answers. */
 import { packageOf } from '../../core/libraries/functions';
 import { capital } from '../../core/text/words';
 import type { ProjectFacts } from '../code/types';
@@ -10,13 +10,13 @@ import { amountOf, answersOf, clauseOf, type NumberId, type QuestionId } from '.
 import type { Situation } from '../decide/types';
 import type { Labelled } from '../shared/labelled';
 
-/** The cluster size that texts and code use until somebody names one. */
+/** The cluster size to assume if none was given. */
 export const assumedNodes = 3;
 
-/** The answers that the requirements list as the scale, beside the number of nodes. */
+/** The questions listed under "Scale", in addition to the node count. */
 export const loads: readonly NumberId[] = ['writesPerSecond', 'count', 'gigabytes'];
 
-/** What mix.exs says about clustering and shared state. `module` is the one that the decision generates. */
+/** Summarizes the project's database and clustering libraries. `module` is the module that the decision generates. */
 export function currentStateOf({ app, dependencies, database, defined }: ProjectFacts, module: string): string {
   if (app === undefined) return 'Not read: no single Mix application was found.';
   const relevant = dependencies.filter((name) => {
@@ -29,14 +29,14 @@ export function currentStateOf({ app, dependencies, database, defined }: Project
   return `${when}, \`:${app}\` ${database === undefined ? 'had no SQL driver' : `used ${database}`}, and its \`mix.exs\` listed ${libraries}.`;
 }
 
-/** The consistency that a use needs, and why. The answers override what is usual for the kind. */
+/** Returns the required consistency and its reason. The answers can override the kind's default. */
 export function needOf({ kind, answers }: Use): readonly [Need, string] {
   const [usual, rule] = kinds[kind].requires;
   const { twice, offline } = answers;
   if (usual === 'None' || usual === 'Causal') return [usual, rule];
   if (twice === 'damage') return ['Strong', usual === 'Strong' ? rule : 'Nothing may take effect twice.'];
   if (usual !== 'Strong') return [usual, rule];
-  // Stock and money cannot be merged, whatever a partition costs.
+  // Kinds without a default for `twice`, such as inventory and money, cannot be merged and always need strong consistency.
   if (kinds[kind].normal.twice === undefined) return [usual, rule];
   if (twice === 'merges' || offline) return ['Eventual', 'Both sides of a partition continue, and are reconciled afterwards.'];
   return ['Eventual', twice === 'refused' ? 'The resource behind it rejects a second writer.' : 'A duplicate does no harm.'];

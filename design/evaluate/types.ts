@@ -7,12 +7,12 @@ import type { Labelled } from '../shared/labelled';
 export interface Evaluation {
   /** The option that is evaluated: the chosen one, or else the recommended one. */
   readonly option: string;
-  /** What the project has today. */
+  /** A summary of the project's existing database and clustering libraries. */
   readonly currentState: string;
   readonly requirements: readonly Labelled[];
   /** Every option that was considered, the best first, those that are ruled out last. */
   readonly options: readonly ComparedOption[];
-  /** Why this option, or what speaks against picking it. */
+  /** The reasons for the option, and its drawbacks. */
   readonly rationale: readonly string[];
   /** Raft, CRDTs, Paxos and Multi-Raft with leader leases; empty where no state is replicated. */
   readonly algorithms: readonly AlgorithmVerdict[];
@@ -47,9 +47,9 @@ export interface ComparedOption extends Considered, Pick<Assessment, 'pros' | 'c
 export interface AlgorithmVerdict {
   readonly name: string;
   readonly fits: boolean;
-  /** What it is, in one sentence. */
+  /** A one-sentence description of the algorithm. */
   readonly summary: string;
-  /** Why it is or is not for this situation. */
+  /** Why the algorithm does or does not suit this situation. */
   readonly verdict: string;
   /** The option that implements it, where it is among those considered. */
   readonly option?: string;
@@ -61,7 +61,7 @@ export interface ConsistencyModel {
   readonly implementation: string;
   readonly cost: string;
   readonly useWhen: string;
-  /** The evaluated option gives this level. */
+  /** Whether the evaluated option provides this level. */
   readonly given: boolean;
 }
 

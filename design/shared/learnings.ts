@@ -1,16 +1,16 @@
 /**
- * The knowledge base: sections of ours in a Markdown file of yours. A section is a heading and two marker comments; the first carries a sum of what
- * stands between them, so that a section that a person changed is recognised and left alone.
+ * Maintains generated sections in the user's Markdown knowledge base. A section is a heading and two marker comments. The begin marker
+ * holds a checksum of the content, so that a manually edited section is detected and left alone.
  */
 
 import { checksum } from '../../core/text/checksum';
 import { applyEdits, lineEnding, type TextEdit } from '../../core/text/positions';
 
-/** What is written: a stable id, the heading, and Markdown below it. */
+/** A section to write: a stable id, a heading and a Markdown body. */
 export interface Section {
-  /** `decision/stock-ledger`, `investigation/duplicate-leaders`, `gotcha/quorum-half-is-not-majority`: letters, digits, `-`, `_`, `.` and `/`. */
+  /** Letters, digits, `-`, `_`, `.` and `/`, as in `decision/stock-ledger` or `investigation/duplicate-leaders`. */
   readonly id: string;
-  /** With its marks: `## Distributed design: Stock ledger`. */
+  /** Includes the `#` characters: `## Distributed design: Stock ledger`. */
   readonly heading: string;
   /** Without the heading, without markers, lines ended by `\n`. */
   readonly body: string;
@@ -21,10 +21,10 @@ export interface Section {
 export interface Upsert {
   /** The whole new text. */
   readonly text: string;
-  /** The same as edits of the old text: at most one. */
+  /** The change as edits to the old text; at most one. */
   readonly edits: readonly TextEdit[];
   readonly outcome: 'appended' | 'replaced' | 'unchanged';
-  /** What the reader should know: sections that were left alone, and why. */
+  /** Warnings for the user about sections that were left alone, and why. */
   readonly notes: readonly string[];
 }
 
@@ -46,7 +46,7 @@ export function upsert(text: string, section: Section): Upsert {
   if (last !== undefined) {
     const ownHeading = headingAbove(text, last.start, section.heading);
     const range = { start: ownHeading ?? last.start, end: last.end };
-    // A heading that a person gave is kept: then only what stands between the markers is ours.
+    // If the user changed the heading, keep it and replace only the marked block.
     const newText = ownHeading === undefined ? block : withHeading;
     if (text.slice(range.start, range.end) === newText) return { text, edits: [], outcome: 'unchanged', notes };
     const edits = [{ range, newText }];
@@ -58,18 +58,18 @@ export function upsert(text: string, section: Section): Upsert {
   return { text: applyEdits(text, edits), edits, outcome: 'appended', notes };
 }
 
-/** One section of ours that was found, with what it says. */
+/** A generated section found in a Markdown text. */
 export interface FoundSection {
   readonly id: string;
   /** From the begin marker to the end of the end marker. */
   readonly start: number;
   readonly end: number;
   readonly content: string;
-  /** Both markers are there, in order, with no marker of ours between, and the content is as it was written. */
+  /** Whether both markers are present and in order, with no other section's marker between them, and the checksum matches. */
   readonly intact: boolean;
 }
 
-/** Every section of ours, whole or damaged, in the order of the text. A damaged one without end reaches to its marker's line end. */
+/** Finds all generated sections, intact or damaged, in document order. The range of an unpaired marker covers only its own line. */
 export function sectionsOf(text: string): readonly FoundSection[] {
   const markers = [...text.matchAll(marker)].map((match) => ({
     kind: match[1] as 'begin' | 'end',
@@ -98,7 +98,7 @@ export function sectionsOf(text: string): readonly FoundSection[] {
 /** The comments that carry a decision's data: its given answers, and its option with the assumed answers. */
 type Embedded = 'answers' | 'decision';
 
-/** The data of each such comment in a text. */
+/** Parses the JSON of each `<!-- netsplit:LABEL … -->` comment. Skips invalid JSON. */
 export function embeddedIn(content: string, label: Embedded): readonly unknown[] {
   return [...content.matchAll(embedded)].flatMap(([, found, json = '']) => {
     if (found !== label) return [];
@@ -112,7 +112,7 @@ export function embeddedIn(content: string, label: Embedded): readonly unknown[]
 
 /** The comment that embeds data in a section; readable by `embeddedIn`, invisible when rendered. */
 export function embed(label: Embedded, data: object): string {
-  // Inside strings only: a comment must not contain `-->`, nor two hyphens to be safe.
+  // Escape `--`, `<` and `>`, which could end the HTML comment. In JSON they occur only inside strings.
   const json = JSON.stringify(data)
     .replace(/-(?=-)|-$/g, '\\u002d')
     .replaceAll('>', '\\u003e')
@@ -121,8 +121,8 @@ export function embed(label: Embedded, data: object): string {
 }
 
 /**
- * The part of a section that people may edit while the section stays intact. `earlier` is the section's present content.
- * `given` replaces an earlier given text or the placeholder, and is added below text that a person typed.
+ * Renders a region that users may edit without invalidating the section's checksum. `earlier` is the section's current content. `given`
+ * replaces generated text or the placeholder, and is appended below text that the user typed.
  */
 export function editable(given: string | undefined, placeholder: string, earlier = ''): string {
   const [whole, sum, text = ''] = editablePart.exec(earlier) ?? [];
@@ -146,7 +146,7 @@ const embedded = /^<!-- netsplit:(answers|decision) (\{.*\}) -->/gm;
 function render(section: Section, eol: string): string {
   const body = section.body
     .replace(/\r\n?/g, '\n')
-    // A line of the body must not look like a marker of ours.
+    // Defuse body lines that would parse as a begin or end marker.
     .replace(/^(<!-- netsplit):(?=begin|end)/gm, '$1 ')
     .replace(/^\n+/, '')
     .trimEnd();
@@ -155,7 +155,7 @@ function render(section: Section, eol: string): string {
   return eol === '\n' ? lines : lines.replaceAll('\n', eol);
 }
 
-/** A sum over letters and digits only: a formatter that moves white space, bullets and table lines changes nothing, a person's words do. */
+/** Checksums only the letters and digits outside the editable region, so that running a Markdown formatter does not count as an edit. */
 function sumOf(content: string): string {
   return checksum(lettersOf(content.replace(editablePart, '')));
 }
@@ -165,7 +165,7 @@ export function lettersOf(text: string): string {
   return text.replace(/[^\p{L}\p{N}]+/gu, '');
 }
 
-/** Where our heading begins, when it stands directly above the marker, blank lines aside. */
+/** Returns the offset of `heading` if it directly precedes the marker at `at`, ignoring blank lines. */
 function headingAbove(text: string, at: number, heading: string): number | undefined {
   const above = text.slice(0, at).trimEnd();
   if (!above.endsWith(heading)) return undefined;
@@ -195,7 +195,9 @@ function escaped(text: string): string {
   return text.replace(/[.*+?^${}()|[\]\\]/g, '\\$&');
 }
 
-/** The end of the text, or the end of the parent's part of it, with what must stand between. */
+/**
+ * Returns where to insert a new section (the end of its parent, or of the file), and the blank lines or parent heading to put before it.
+ */
 function placeFor(text: string, { parent }: Section, eol: string): { readonly at: number; readonly lead: string } {
   const inside = parent === undefined ? undefined : endUnder(text, parent);
   if (inside !== undefined && inside < text.length) return { at: inside, lead: spaceAfter(text.slice(0, inside), eol) };
@@ -203,13 +205,16 @@ function placeFor(text: string, { parent }: Section, eol: string): { readonly at
   return { at: text.length, lead: `${spaceAfter(text, eol)}${newParent}` };
 }
 
-/** What must follow so that the next line begins a paragraph of its own. */
+/** Returns the line breaks to append to `before` so that a new paragraph starts. */
 function spaceAfter(before: string, eol: string): string {
   if (before === '' || before === '\uFEFF' || /(?:\r\n|\n|\r)[ \t]*(?:\r\n|\n|\r)$/.test(before)) return '';
   return /[\r\n]$/.test(before) ? eol : eol + eol;
 }
 
-/** Where the part under a heading ends: the start of the next heading of its level or above, outside of fenced code, or the end; undefined without it. */
+/**
+ * Returns the offset of the next heading of the same or a higher level outside code blocks, or else the end of the text. Undefined if
+ * `heading` is not found.
+ */
 function endUnder(text: string, heading: string): number | undefined {
   const level = /^#+/.exec(heading)?.[0].length ?? 1;
   let fence: string | undefined;

@@ -1,13 +1,14 @@
 /**
- * Words that are kept in Markdown. The build turns an imported `.md` file into a `Document`, and `Prose` reads its fields.
+ * A template format for texts kept in Markdown. The build turns an imported `.md` file into a `Document`; `Prose` reads its fields.
  *
- * - `**Reads:** text` is a field. A list or a block of code may follow the label instead of the text.
- * - `{{name}}` is a fact, or a named text: a field whose label begins in lower case. As a whole item it may stand for a list.
- * - The fields below a heading `If CONDITION` replace those above it. An item may begin with `*If CONDITION:*` and the next with
- *   `*Otherwise:*`. A text may have `{{if CONDITION}}…{{else}}…{{end}}`.
- * - A condition is names of facts with `not`, `and` and `or`, which bind in this order.
+ * - `**Reads:** text` is a field. A list or a code block may follow the label instead of the text.
+ * - `{{name}}` inserts a fact (a variable) or a named text (a field with a lower-case label). As a whole item it can insert a list.
+ * - The fields under a heading `If CONDITION` override those above it.
+ * - A list item may begin with `*If CONDITION:*`, and the next with `*Otherwise:*`.
+ * - A text may contain `{{if CONDITION}}…{{else}}…{{end}}`.
+ * - A condition combines fact names with `not`, `and` and `or`, in this order of precedence.
  *
- * `test/unit/prose.test.ts` refuses a label or a name that is not known.
+ * `test/unit/prose.test.ts` rejects unknown labels and names.
  */
 
 export interface Section {
@@ -18,16 +19,16 @@ export interface Section {
 }
 
 export interface Document extends Section {
-  /** Its path in the repository. */
+  /** The Markdown file's path in the repository. */
   readonly file: string;
 }
 
 export type Field = readonly [line: number, content: string | readonly Item[], language?: string];
 
-/** `detail` is the one item that is nested in it. */
+/** A list item. `detail` is its single nested item, if any. */
 export type Item = readonly [text: string, detail?: string];
 
-/** What placeholders and conditions may name. */
+/** The variables that placeholders and conditions can refer to. */
 export type Facts = Readonly<Record<string, string | number | boolean>>;
 
 export const tag = /\{\{([a-z][\w -]*)\}\}/;
@@ -35,12 +36,12 @@ export const itemPrefix = /^\*(?:If ([\w -]+)|Otherwise):\* /;
 export const conditionOf = ({ title }: Pick<Section, 'title'>): string | undefined => /^If ([\w -]+)$/.exec(title)?.[1];
 export const isName = (label: string): boolean => /^[a-z]/.test(label);
 
-/** The fields of a section that apply. One that is missing or has the wrong form throws, with its file and line. */
+/** Renders a section's fields for the given facts. A missing or malformed field throws an error with its file and line. */
 export class Prose<Label extends string> {
-  /** The fields of the sections that apply, the last first. */
+  /** The fields of the sections whose conditions hold, in reverse document order so that later ones win. */
   private readonly applying: Section['fields'][] = [];
 
-  /** `shared` has the named texts of several documents. */
+  /** `shared` holds the named texts that several documents use. */
   constructor(
     private readonly document: Document,
     private readonly shared: Document,
@@ -50,7 +51,7 @@ export class Prose<Label extends string> {
     this.collect(section);
   }
 
-  /** A field that says `none` takes away the one that it replaces. */
+  /** Whether the field is present. The value `none` removes a field that an outer section defines. */
   has(label: Label): boolean {
     return (this.find(label)?.[1] ?? 'none') !== 'none';
   }
@@ -59,12 +60,12 @@ export class Prose<Label extends string> {
     return this.textOf(label);
   }
 
-  /** That of a block of code. */
+  /** Returns the language of a code block field. */
   language(label: Label): string | undefined {
     return this.field(label)[2];
   }
 
-  /** `text` is a part of the field, where that has several. */
+  /** Reads a field that must be one of `values`. Pass `text` to validate only a part of the field. */
   choice<Value extends string>(label: Label, values: readonly Value[], text = this.text(label)): Value {
     return values.find((value) => value === text) ?? this.fail(label, `has “${text}” for one of: ${values.join(', ')}`);
   }
@@ -73,7 +74,7 @@ export class Prose<Label extends string> {
     return this.items(label).map(([text, detail]) => (detail === undefined ? text : this.fail(label, 'takes no nested items')));
   }
 
-  /** Each item with the one that is nested in it. */
+  /** Reads a list in which every item has one nested item. */
   pairs(label: Label): readonly (readonly [string, string])[] {
     return this.items(label).map(([text, detail]) => [text, detail ?? this.fail(label, 'needs a nested item in each item')]);
   }
@@ -134,14 +135,14 @@ export class Prose<Label extends string> {
   }
 }
 
-/** A decision reads the guarantee of every option, so each text is taken apart only once. */
+/** Memoizes a parser. Each decision reads every option's guarantee, so the same texts are parsed often. */
 function remembered<Parts>(parse: (text: string) => Parts): (text: string) => Parts {
   const known = new Map<string, Parts>();
   return (text) => known.get(text) ?? (known.set(text, parse(text)).get(text) as Parts);
 }
 
 const piecesOf = remembered((text) => text.split(tag));
-/** Empty, which never holds, for another title. */
+/** Returns the condition of an `If …` heading. Other headings get the empty condition, which is always false. */
 const conditionIn = remembered((title) => conditionOf({ title }) ?? '');
 const termsOf = remembered((condition) =>
   condition

@@ -1,10 +1,10 @@
-/** Turns Markdown in the format of `prose.ts` into plain data. The build and the tests do; the product carries the result, and no parser. */
+/** Parses Markdown in the format of `prose.ts` into plain data. Runs only in the build and in tests; the product ships the result. */
 import { type Block, blocksOf, type ListItem, sectionsOf, withLineFeeds } from '../../core/text/markdown-blocks';
 import type { Document, Field, Item, Section } from './prose';
 
 type Fail = (line: number, problem: string) => never;
 
-/** Throws where the file cannot be read. */
+/** Throws an error with the file and line if the source is malformed. */
 export function readDocument(file: string, source: string): Document {
   const fail: Fail = (line, problem) => {
     throw new Error(`${file}:${line}: ${problem}`);
@@ -54,7 +54,7 @@ function itemOf(item: ListItem, line: number, fail: Fail): Item {
   return details[0] ? [textOf(text.raw, line, fail), textOf(details[0].text, line, fail)] : [textOf(text.raw, line, fail)];
 }
 
-/** On one line, however it is wrapped. */
+/** Joins wrapped lines, and checks that `{{if}}` and `{{end}}` are balanced. */
 function textOf(written: string, line: number, fail: Fail): string {
   const text = written.trim().replace(/\s*\n\s*/g, ' ');
   let open = 0;

@@ -1,4 +1,4 @@
-/** The first screen of a decision as Markdown: what the terminal shows, and what every document begins with. */
+/** Renders the one-screen summary of a decision as Markdown, as shown in the terminal. */
 import { bullets, codeSpan, fenced, joinLines, languageOf, numbered, proseMarkdown } from '../../core/text/markdown';
 import type { Code } from '../code/types';
 import { capChoiceText } from '../decide/cap-choice';
@@ -11,7 +11,7 @@ import type { Report } from './report';
 
 const mostWords = 500;
 
-/** The decision and why, its CAP position, what a partition does, the steps, the risks and the code. The lists shrink until it fits. */
+/** Renders the decision, its CAP position, partition behaviour, steps, risks and code. Shortens the lists to approach `maxWords`. */
 export function answerMarkdown(report: Report): string {
   if (report.verbatim !== undefined) return `${report.verbatim}\n`;
   const code = codeLines(report.code);
@@ -22,7 +22,7 @@ export function answerMarkdown(report: Report): string {
   return joinLines([text, `**${keptTitle}**: ${keptExplanation}`, '', ...bullets(kept.map(codeSpan))]);
 }
 
-/** What stands in the place of a design where nothing fits and nothing was picked; otherwise undefined. */
+/** Renders the "nothing fits" explanation, or returns undefined if an option fits or was picked. */
 export function nothingFitsMarkdown(decision: Decision): string | undefined {
   const { recommended, others, nothingFits } = decision;
   if (!recommended || !nothingFits || !isUndecided(decision)) return undefined;

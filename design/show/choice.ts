@@ -1,4 +1,4 @@
-/** What a saved decision chose. Older records do not store it, so it is read from their text. */
+/** Recovers the chosen option from a saved decision. Older records do not store it as data, so it is parsed from their text. */
 import { capital } from '../../core/text/words';
 import { optionFor, useOf } from '../decide/decide';
 import type { OptionId } from '../decide/ids';
@@ -14,7 +14,7 @@ export interface Choice {
   readonly option: string | undefined;
   /** The Decision line as Markdown; undefined if nothing was chosen. */
   readonly sentence: string | undefined;
-  /** The values that stood in for unanswered questions, where today's default for the saved answers is another. */
+  /** The defaults that the decision assumed when it was saved, where they differ from the current defaults. */
   readonly assumed: Situation;
   readonly date: string | undefined;
   /** The paragraph on the project's state before the decision. */
@@ -50,14 +50,14 @@ export function choiceIn(record: string, situation: Situation): Choice {
   };
 }
 
-/** Today's values for the questions that a situation leaves unanswered, in the form of answers. */
+/** Returns the current defaults for the questions that a situation leaves unanswered. */
 export function assumptionsOf(situation: Situation): Situation {
   const given = answersOf(situation);
   const open = Object.entries(useOf(situation)?.answers ?? {}).filter(([id]) => !(id in given));
   return Object.fromEntries(open.map(([id, value]) => [id, Array.isArray(value) && value.length === 0 ? ['none'] : value]));
 }
 
-/** Older records list the assumptions that could change the decision: `Duplicates do no harm. If …`. */
+/** Parses the assumptions of an older record from its sentences, such as `Duplicates do no harm. If …`. */
 function assumptionsIn(text: string, situation: Situation): Situation {
   const listed = (Object.keys(assumptionsOf(situation)) as QuestionId[]).flatMap((id) =>
     questions[id].usual.filter(([value]) => text.includes(` ${capital(clauseOf(id, value))}. If `)).map(([value]) => [id, value]),
@@ -81,7 +81,7 @@ function optionsOf(situation: Situation): readonly Offered[] {
   });
 }
 
-/** Sentences have been reworded more often than names, so the name identifies an option whose sentence is not today's. */
+/** Identifies a saved option by its sentence, or else by its name, since sentences get reworded more often than names. */
 function optionIn(sentence: string, name: string | undefined, offered: readonly Offered[]): OptionId | undefined {
   const worded = offered.filter((one) => lettersOf(sentence).startsWith(lettersOf(one.sentence)));
   if (worded.length === 1) return worded[0]?.id;

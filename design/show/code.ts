@@ -1,11 +1,11 @@
-/** The piece of the generated code that stands beside a decision. */
+/** Selects the excerpt of generated code that is shown with a decision. */
 import { startText } from '../code/code';
 import type { Code } from '../code/types';
 
 /** The one piece of code that is shown, or why there is none. */
 export type ShownCode = { readonly path: string; readonly text: string; readonly start: string | undefined } | { readonly none: string };
 
-/** The first file of the code, without its documentation: what it is for stands beside it. */
+/** Returns the first generated file without its `@doc` and `@moduledoc`, since the decision already explains its purpose. */
 export function shownCode(code: Code): ShownCode | undefined {
   const { files, none } = code;
   const [file] = files;
@@ -17,10 +17,10 @@ export function shownCode(code: Code): ShownCode | undefined {
   };
 }
 
-/** The lines of code that fit on a screen beside the rest. */
+/** The excerpt length that fits on one screen with the rest of the decision. */
 const mostLines = 14;
 
-/** The functions that do the work, as many as fit and at least one, after the constants that they use. Public ones come first. */
+/** Shortens a module to its main functions (public first, as many as fit, at least one) and the attributes that they use. */
 export function excerpt(text: string): string {
   const [head = '', ...parts] = text.replace(/^ {2}(?:#|@impl).*\n/gm, '').split(/\n+(?= {2}(?:def|use |alias |import |require |@)|end$)/m);
   const work = parts.filter((part) => /^ {2}(?:use Oban|def\w* (?!(?:start_link|child_spec|start|setup|init|terminate)\b))/.test(part));
@@ -32,7 +32,7 @@ export function excerpt(text: string): string {
     const constants = parts.filter((part) => used.includes(/^ {2}(@\w+)/.exec(part)?.[1] ?? ''));
     return [head, ...constants, functions, '  # …'].join('\n');
   };
-  // The options of a worker alone show no function.
+  // Include at least one function, not just a worker's `use Oban.Worker` options.
   let count = work.findIndex((part) => part.startsWith('  def')) + 1 || 1;
   while (count < work.length && first(count + 1).split('\n').length <= mostLines) count++;
   return first(count);

@@ -57,7 +57,10 @@ function pageMarkdown(report: Report, level: number): string {
   ]);
 }
 
-/** The option and the assumptions have a comment of their own, because earlier releases reject unknown keys among the answers. */
+/**
+ * Embeds the decision's data as HTML comments. The selected option and the assumptions go in a second comment, because earlier releases
+ * reject unknown keys among the answers.
+ */
 function comments({ decision, selected, verbatim }: Report): string {
   const answers = embed('answers', { ...decision.situation, option: decision.chosen?.option });
   if (verbatim !== undefined || isUndecided(decision)) return answers;
@@ -87,7 +90,7 @@ export function partMarkdown(report: Report, level: number, write: typeof pageMa
   return `${'#'.repeat(level)} ${plain(titleOf(situation))}\n\n${write(report, level + 1)}`;
 }
 
-/** A decision record in the form of MADR, with the name that its file should have behind the number. */
+/** Renders an architecture decision record in MADR format. The caller prefixes `fileName` with the record's number. */
 export function decisionRecord(report: Report): { readonly fileName: string; readonly text: string } {
   const { decision, selected, evaluation } = report;
   const title = titleOf(decision.situation);

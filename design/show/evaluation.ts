@@ -43,7 +43,7 @@ export function outcome({ decision: { chosen, recommended, nothingFits }, select
 
 const inScale: Lines = ['nodes', ...loads];
 
-/** Of the assumptions, only those that could change the decision. */
+/** Renders the requirements, with only those assumptions that could change the decision. */
 export function requirements({ decision: { assumed, situation, capChoice }, evaluation }: Report): Lines {
   const { kept = [] } = situation;
   return [
@@ -116,10 +116,10 @@ export function recommendation({ decision, selected, code }: Report): Lines {
   return [`${lead}: **${proseMarkdown(selected.name)}**${margin}. ${againstNeed(subjectOf(decision, code).use, selected.guarantee)}`, ''];
 }
 
-/** The requirements have stated it. */
+/** Matches a text that is only a node count, which the requirements already show. */
 const isOnlySize = /^[\d,]+ nodes?\.$/;
 
-/** What a partition does to the design, and how to build it. */
+/** Renders the sections on partition handling and implementation. */
 export function essentials({ selected, evaluation: { partitionHandling, plan } }: Report, level: number): Lines {
   return [
     ...section(level, 'Network partition handling', facts([...partition(selected), ...without(['Strategy', 'Clocks'], partitionHandling)])),
@@ -155,7 +155,7 @@ export function operation({ decision, code, evaluation }: Report, level: number)
   ];
 }
 
-/** What each side does; or, where they do the same, what a partition costs. */
+/** Describes each side of a partition or, if both behave alike, the partition's cost. */
 function partition(selected: Report['selected']): readonly Labelled[] {
   const { guarantee } = selected;
   const sides = sidesOf(selected).map(([label, text]) => ({ label, text }));
@@ -166,7 +166,7 @@ function partition(selected: Report['selected']): readonly Labelled[] {
   ];
 }
 
-/** One listing for each file, without the comments and what only a drill needs: the generated files have those. */
+/** Merges the listings per file. Omits comments and drill-only settings, which remain in the generated files. */
 function settings(all: readonly Listing[]): readonly Listing[] {
   return [...new Set(all.map(({ path }) => path))].flatMap((path) => {
     const texts = all.filter((one) => one.path === path && !one.text.includes('netsplit drill')).map(({ text }) => text);

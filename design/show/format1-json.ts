@@ -1,4 +1,4 @@
-/** The JSON for answers of format 1: that format's fields, filled from today's reports, which follow whole under `decisions`. */
+/** Builds the JSON output for format 1 answers: the legacy fields, plus the complete current reports under `decisions`. */
 import { fullMeshLimit } from '../../core/libraries/erlang';
 import { decide, selectedIn } from '../decide/decide';
 import { contradictionsIn } from '../decide/format1/contradictions';

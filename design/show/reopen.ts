@@ -1,4 +1,4 @@
-/** Reopens a saved decision as what it chose, and compares that with today's advice. */
+/** Reopens a saved decision with its original option, and compares it with the current recommendation. */
 import { enumerated } from '../../core/text/words';
 import type { ProjectFacts } from '../code/types';
 import { decide, selectedIn } from '../decide/decide';
@@ -9,7 +9,7 @@ import { assumptionsOf, type Choice } from './choice';
 import { type Report, reportOf, titleOf } from './report';
 
 export interface Reopened extends Report {
-  /** Says how today's advice differs from the saved decision; undefined if it does not. */
+  /** Explains how the current recommendation differs from the saved decision. Undefined if they agree. */
   readonly notice?: string | undefined;
 }
 
@@ -46,7 +46,7 @@ export function reopen(situation: Situation, choice: Choice | undefined, project
   return { ...report, notice: sentences.join(' ') };
 }
 
-/** A decision keeps its date, and the state that the project had before it. */
+/** Carries over the saved decision's date, its `replaces` line and its description of the project's earlier state. */
 export function withHistory(report: Report, { date, state, replaces }: Choice): Report {
   return { ...report, date, replaces, evaluation: { ...report.evaluation, ...(state !== undefined && { currentState: state }) } };
 }

@@ -1,4 +1,4 @@
-/** All that is shown and saved about one decision. */
+/** Combines a decision with its generated code and evaluation, for display and saving. */
 
 import { capital } from '../../core/text/words';
 import { codeFor } from '../code/code';
@@ -21,7 +21,10 @@ export interface Report {
   readonly date?: string | undefined;
   /** The Decision line of the saved decision that this one replaced. */
   readonly replaces?: string | undefined;
-  /** The text of a saved decision whose option cannot be evaluated. Documents show it in place of the rest, which is today's advice. */
+  /**
+   * The saved text of a decision whose option cannot be evaluated. Documents show it instead of the other fields, which then hold the
+   * current recommendation.
+   */
   readonly verbatim?: string;
 }
 
@@ -36,7 +39,7 @@ export function reportOf(decided: Decision, project: ProjectFacts): Report {
   return { decision, selected, code, evaluation: evaluate(decision, code, project), date };
 }
 
-/** The code of the selected option, with what it leaves open for these answers. There is none while nothing fits. */
+/** Generates the selected option's code, with a note on any work left to the user. Has no files if nothing fits and nothing was picked. */
 export function offeredCode(decision: Decision, project: ProjectFacts): Code {
   const { situation } = decision;
   if (isUndecided(decision)) {
@@ -48,7 +51,7 @@ export function offeredCode(decision: Decision, project: ProjectFacts): Code {
   return unwritten && code.files.length > 0 ? { ...code, notes: [unwritten, ...code.notes] } : code;
 }
 
-/** What a document is about, as a heading says it. */
+/** Returns the document title: the design's name, or else the kind's label. */
 export function titleOf({ name, kind }: Situation): string {
   const title = name ?? kindQuestion.choices?.find(({ id }) => id === kind)?.text ?? 'Undecided';
   return capital(title);

@@ -18,7 +18,7 @@ export interface SavedDecision extends ReadAnswers {
   readonly choices: readonly Choice[];
 }
 
-/** One entry for each id. Of sections with the same id, it is the one that saving updates: the last intact one, or else the last. */
+/** Returns one decision per id. Among duplicate sections it reads the last intact one, which saving updates, or else the last. */
 export function savedDecisions(text: string): readonly SavedDecision[] {
   const sections = new Map<string, FoundSection>();
   for (const one of sectionsOf(text.replace(/\r\n?/g, '\n')))
@@ -47,7 +47,7 @@ function recordOf({ kind, name = '', design }: Situation, text: string, isFormat
 
 export interface Saving {
   readonly section: Section;
-  /** The Decision lines that saving replaces or removes. The user must be told of them. */
+  /** The Decision lines that saving replaces or removes. Callers must show them to the user. */
   readonly replaced: readonly string[];
 }
 
@@ -67,7 +67,7 @@ export function savingOne(report: Report, text: string, project: ProjectFacts): 
   return savingAll([first, ...others], text);
 }
 
-/** Saves decisions as the whole of their section. */
+/** Builds a section from these decisions alone, replacing any other parts saved under its id. */
 export function savingAll(reports: readonly [Report, ...Report[]], text: string): Saving {
   const saved = savedFor(reports[0], text);
   const replaced = new Set(saved?.choices);
@@ -87,7 +87,7 @@ function savedFor({ decision }: Report, text: string): SavedDecision | undefined
   return savedDecisions(text).find(({ id }) => id === sectionIdOf(decision.situation));
 }
 
-/** The saved part that a situation takes the place of, or -1. */
+/** Returns the index of the saved part that `situation` replaces, or -1. */
 function indexIn({ situations, design }: SavedDecision, situation: Situation): number {
   if (!design) return situations.findIndex(({ kind }) => kind === situation.kind);
   const byName = situations.findIndex(({ name }) => name !== undefined && name === situation.name);

@@ -1,4 +1,4 @@
-/** Checks of a run's history. Each says what went wrong or what held, with the nodes, keys and times of that run. */
+/** Checks of a simulation's history. Each reports whether its guarantee held, citing nodes, keys and times. */
 
 import { seconds } from '../../core/text/words';
 import { describeOffset, listOf } from './describe';
@@ -6,15 +6,15 @@ import { describeCuts, frameAt } from './links';
 import type { Ask, Hold, NodeName, Operation, Trace } from './types';
 
 export interface Finding {
-  /** What went wrong, in one sentence; absent if the guarantee held. */
+  /** The violation in one sentence. Absent if the guarantee held. */
   readonly failure?: string;
-  /** The facts that show it. */
+  /** The evidence from the run. */
   readonly facts: string;
 }
 
 export type Check = (trace: Trace) => Finding;
 
-/** Something that only one can have. `had` completes a sentence about a holder: `bought the last socks`. */
+/** Checks mutual exclusion. `had` completes a sentence about a holder, such as `bought the last socks`. */
 export function checkExclusive(had: (key: string) => string): Check {
   return (trace) => {
     const { clashes, holds, operations, until } = trace;
@@ -51,13 +51,13 @@ function describeOwners(trace: Trace, key: string, had: string): string {
   return hold ? `Only ${describeHold(trace, hold)} ${had}.` : `Nobody ${had}.`;
 }
 
-/** `Bob (n5, 4.5 s)`, `n5 (4.5 s)`. */
+/** Formats a holder as `Bob (n5, 4.5 s)` or, for a node, `n5 (4.5 s)`. */
 function describeHold({ operations }: Trace, { key, holder, from }: Hold): string {
   const asked = operations.filter(({ request }) => request.key === key && request.value === holder && request.at <= from).at(-1);
   return `${holder} (${asked && !isNode(holder) ? place(asked) : seconds(from)})`;
 }
 
-/** Every confirmed item is in every copy. With `transient`, an item goes away with the node that took it. */
+/** Checks that every replica has every confirmed item. With `transient`, an item may vanish if the node that accepted it crashes. */
 export function checkCollection(transient = false): Check {
   return (trace) => {
     const nodes = copies(trace);
@@ -84,7 +84,7 @@ export function checkCollection(transient = false): Check {
   };
 }
 
-/** Every confirmed increment is counted; one without an answer may be counted or not. */
+/** Checks that every confirmed increment is counted. An unanswered one may or may not be. */
 export function checkCount(key: string): Check {
   return (trace) => {
     const adds = confirmed(trace, 'add');
@@ -101,7 +101,7 @@ export function checkCount(key: string): Check {
   };
 }
 
-/** All requests are attempts at one payment. */
+/** Checks that a payment is applied at most once. All requests in the run are attempts at the same payment. */
 export const checkPaidOnce: Check = (trace) => {
   const nodes = copies(trace);
   const times = Math.max(0, ...nodes.map(({ data }) => Number(data.payments ?? 0)));
@@ -117,7 +117,7 @@ export const checkPaidOnce: Check = (trace) => {
   };
 };
 
-/** All copies agree; with `latest`, on a write that no confirmed write came after. */
+/** Checks that all replicas agree. With `latest`, also that no write was confirmed after the one that they hold. */
 export function checkValue(key: string, latest: boolean): Check {
   return (trace) => {
     const nodes = copies(trace);
@@ -137,7 +137,7 @@ export function checkValue(key: string, latest: boolean): Check {
   };
 }
 
-/** No read misses a write that was confirmed before it began. */
+/** Checks that no read misses a write that was confirmed before it began. */
 export const checkReads: Check = (trace) => {
   const reads = confirmed(trace, 'read');
   for (const read of reads) {
@@ -196,7 +196,7 @@ export function copies({ frames }: Trace): readonly Copy[] {
   return (frames.at(-1)?.nodes ?? []).flatMap(({ name, data }) => (data ? [{ name, data }] : []));
 }
 
-/** `n1 and n2 have 30; n3 has 20`. */
+/** Groups nodes by value: `n1 and n2 have 30; n3 has 20`. */
 export function describeValues(nodes: readonly Copy[], read: (node: Copy) => string): string {
   const groups = [...new Set(nodes.map(read))].map((value) => {
     const having = nodes.filter((node) => read(node) === value);
@@ -205,7 +205,7 @@ export function describeValues(nodes: readonly Copy[], read: (node: Copy) => str
   return groups.join('; ') || 'no node has a copy';
 }
 
-/** `n5, 4.5 s`. */
+/** Formats a request's node and time: `n5, 4.5 s`. */
 export function place({ request: { node, at } }: Operation): string {
   return `${node}, ${seconds(at)}`;
 }

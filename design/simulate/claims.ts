@@ -1,7 +1,7 @@
-/** Who has what only one can have, and when two had it. */
+/** Tracks the holders of exclusive resources, and the periods in which one had several holders. */
 import type { Clash, Hold } from './types';
 
-/** A record that is kept while a run goes on. */
+/** Creates the tracker that the engine updates during a run. */
 export function claimsRecord() {
   const holders = new Map<string, Set<string>>();
   const open = new Map<string, { readonly from: number; readonly holders: Set<string> }>();
@@ -30,7 +30,7 @@ export function claimsRecord() {
       open.set(key, { ...clash, holders: clash.holders.add(holder) });
     },
     release,
-    /** A node that is gone holds nothing. */
+    /** Releases everything that a crashed node holds. */
     forget(now: number, holder: string): void {
       for (const key of holders.keys()) release(now, key, holder);
     },

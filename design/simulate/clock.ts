@@ -10,7 +10,7 @@ export interface Clock {
   setRate(rate: number): void;
   /** Calls back after `delay` milliseconds on this clock. */
   after(delay: number, act: () => void): void;
-  /** A new VM: the monotonic clock starts at zero. */
+  /** Simulates a VM restart: resets the monotonic clock to zero. */
   restart(): void;
 }
 
@@ -19,7 +19,7 @@ interface Timer {
   readonly act: () => void;
 }
 
-/** `now` and `schedule` are in true time. */
+/** `now` and `schedule` use the simulation's global time, unaffected by drift. */
 export function createClock(now: () => number, schedule: (delay: number, act: () => void) => void, uptime: number): Clock {
   const timers = new Set<Timer>();
   let pace = { rate: 1, since: 0, elapsed: 0 };

@@ -1,17 +1,17 @@
-/** What happens in a run, in words. */
+/** Formats simulation events as text. */
 
 import { seconds } from '../../core/text/words';
 import type { Fault, NodeView, Operation, Request } from './types';
 
-/** What a client was told. */
+/** The response that a client received. */
 export type Answer = Pick<Operation, 'outcome' | 'reason' | 'value' | 'uncertain'>;
 
-/** `Bob buys the last socks (n5)`. */
+/** Formats a request: `Bob buys the last socks (n5)`. */
 export function describeRequest({ text, node }: Request): string {
   return text.startsWith(`${node} `) ? text : `${text} (${node})`;
 }
 
-/** `yes`, `no, Bob has it`, `no answer`. */
+/** Formats a response: `yes`, `no, Bob has it` or `no answer`. */
 export function describeAnswer({ outcome, reason, value }: Answer): string {
   if (outcome === 'failed') return reason ?? 'no answer';
   return [outcome, value ?? reason].filter((part) => part !== undefined).join(', ');
@@ -42,12 +42,12 @@ export function describeFault(fault: Fault): string {
   }
 }
 
-/** `50% fast`. */
+/** Formats a clock rate: `50% fast`. */
 function describeRate(rate: number): string {
   return rate === 1 ? 'at the normal rate' : `${Number((100 * Math.abs(rate - 1)).toPrecision(6))}% ${rate > 1 ? 'fast' : 'slow'}`;
 }
 
-/** `2.6 s ahead`. */
+/** Formats a clock offset: `2.6 s ahead`. */
 export function describeOffset(offset: number): string {
   const size = Math.abs(offset);
   return `${size < 100 ? `${size} ms` : seconds(size)} ${offset > 0 ? 'ahead' : 'behind'}`;
@@ -60,7 +60,7 @@ export function describeClock({ clock }: NodeView): string {
 
 const conjunction = new Intl.ListFormat('en');
 
-/** `n1, n2, and n3`. */
+/** Joins items as `n1, n2, and n3`. */
 export function listOf(items: Iterable<string>): string {
   return conjunction.format(items);
 }

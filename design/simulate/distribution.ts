@@ -1,20 +1,20 @@
 /**
- * Distributed Erlang: connections that two nodes open, hold and lose, each end for itself. A silent link is noticed by each end after 0.75 to
- * 1.25 of the tick time; until then messages wait, and arrive if the link heals. A connection keeps the order of its messages.
+ * Simulates distributed Erlang's connections, with separate state at each end. Each end detects a silent link after 0.75 to 1.25 tick
+ * times; until then messages are queued, and arrive if the link heals. A connection preserves message order.
  *
  * TCP needs both directions. After a one-way cut the other direction delivers only until the sender misses its acknowledgements; then it
- * stalls too, both ends time out, and neither can connect again.
+ * stalls too, both ends time out, and neither can reconnect.
  */
 import type { Network } from './types';
 
 /** How long TCP goes on sending without acknowledgements: Linux's shortest retransmission timeout. */
 const retransmissionTimeout = 200;
 
-/** What the engine gives. */
+/** The settings and callbacks that the engine provides to the connection layer. */
 export interface Wires {
   readonly network: Network;
   readonly size: number;
-  /** The nodes that `:global` keeps in a full mesh: all but a database. */
+  /** The number of nodes that `:global` keeps in a full mesh: all except a database. */
   readonly mesh: number;
   now(): number;
   schedule(delay: number, act: () => void): void;
@@ -31,7 +31,7 @@ export interface Wires {
 }
 
 export interface Distribution {
-  /** The peers whose connection this node's end holds. */
+  /** Returns the peers that this node considers connected. */
   connected(node: number): readonly number[];
   send(from: number, to: number, deliver: () => void): void;
   /** Whether packets in this direction are dropped. */
@@ -46,14 +46,14 @@ export interface Distribution {
 
 /** One direction of a connection between two nodes. */
 interface End {
-  /** The connection that this end holds; 0 for none. */
+  /** The id of the current connection, or 0 if disconnected. */
   connection: number;
-  /** Which start of the peer it was made with. */
+  /** The peer's boot count when the connection was made. */
   peerStart: number;
   lastArrival: number;
-  /** What waits for the link to heal. */
+  /** Messages queued until the link heals. */
   waiting: { readonly connection: number; readonly deliver: () => void }[];
-  /** Counts heals, so that a silence that ended is no silence. */
+  /** Incremented on every cut and heal, to invalidate a pending tick timeout. */
   silence: number;
   /** Packets in this direction are dropped. */
   blocked: boolean;
@@ -90,14 +90,14 @@ export function distribution(wires: Wires): Distribution {
     }
   }
 
-  /** Arrives after everything that was sent before it in this direction. */
+  /** Schedules a delivery after all earlier messages in this direction. */
   function travel(from: number, to: number, arrive: () => void): void {
     const direction = end(from, to);
     direction.lastArrival = Math.max(now() + wires.latency(), direction.lastArrival);
     schedule(direction.lastArrival - now(), arrive);
   }
 
-  /** The end at `node` gives the connection up; the other end hears of it when the link carries packets. */
+  /** Closes the connection at `node`. The peer is notified only when the link carries packets. */
   function close(node: number, peer: number, connection: number): void {
     const own = end(node, peer);
     if (!up(node) || own.connection !== connection) return;
@@ -111,7 +111,7 @@ export function distribution(wires: Wires): Distribution {
     travel(peer, node, () => close(node, peer, connection));
   }
 
-  /** OTP's `prevent_overlapping_partitions`: who hears that another lost a node gives that node up too. */
+  /** Models OTP's `prevent_overlapping_partitions`: `node` reports a lost peer to the others, which disconnect from it too. */
   function report(node: number, gone: number, start: number): void {
     if (!preventOverlapping) return;
     for (const other of connected(node)) {
@@ -178,7 +178,7 @@ export function distribution(wires: Wires): Distribution {
     for (const { connection, deliver } of waiting) if (end(to, from).connection === connection) deliver();
   }
 
-  /** Applies a change of what is blocked or frozen to the connection between two nodes. */
+  /** Updates the connection between two nodes after a cut, heal, freeze or thaw. */
   function updateLink(a: number, b: number): void {
     const paused = frozen.has(a) || frozen.has(b);
     const cut = paused || end(a, b).blocked || end(b, a).blocked;

@@ -1,4 +1,4 @@
-/** A run as SVG: the cluster at one instant, and the whole run as a timeline. What a colour says, a shape or a word says too. */
+/** Draws a run as SVG: the cluster at one instant, and a timeline. Colour is never the only cue: a shape or label repeats it. */
 import { clockFace, escaped, group, round, text, widthOf } from '../../core/text/svg';
 import { seconds } from '../../core/text/words';
 import { describeAnswer, describeClock, describeRequest } from './describe';
@@ -6,7 +6,7 @@ import { describeCuts, isBlocked, isCut } from './links';
 import { titleOf } from './text';
 import type { Frame, NodeName, NodeView, Operation, Scenario, Trace } from './types';
 
-/** Room for the longest words on either side. */
+/** Wide enough for the longest labels on both sides. */
 const clusterWidth = 560;
 const clusterHeight = 350;
 const circle = 100;
@@ -32,7 +32,7 @@ export function clusterSvg(scenario: Scenario, frame: Frame): string {
       const anchor = Math.abs(words.x - clusterWidth / 2) < circle / 3 ? 'middle' : words.x > clusterWidth / 2 ? 'start' : 'end';
       const status = [roleOf(node), describeClock(node)].filter((line) => line !== '');
       const lines = [...status, ...wrapped(contents(node)).slice(status.length - 3)].filter((line) => line !== '');
-      // Above the circle they end at it, below they begin there.
+      // Labels grow away from the ring: upwards for nodes at the top, downwards for those at the bottom.
       const top = words.y + 4 - (lineHeight * (lines.length - 1) * (clusterHeight / 2 + circle - y)) / (2 * circle);
       return group(describeNode(node), [
         `<circle class="${roleClass(node)}" cx="${x}" cy="${y}" r="24"/>`,
@@ -48,7 +48,7 @@ function link(frame: Frame, a: NodeName, b: NodeName, from: Point, to: Point): s
   const ends = `x1="${from.x}" y1="${from.y}" x2="${to.x}" y2="${to.y}"`;
   const [forward, backward] = [isBlocked(frame, a, b), isBlocked(frame, b, a)];
   const state = forward === backward ? (forward ? 'cut' : 'open') : `cut from ${forward ? `${a} to ${b}` : `${b} to ${a}`}`;
-  // The last line is wide and unseen, so that a pointer need not meet a hair.
+  // The last line is a wide, invisible hit area, which makes the link easy to click.
   return group(`Link ${a} – ${b}: ${state}`, [
     `<line class="link${isCut(frame, a, b) ? ' cut' : ''}" ${ends}/>`,
     ...(forward === backward ? [] : [forward ? blockedArrow(from, to) : blockedArrow(to, from)]),
@@ -63,12 +63,12 @@ function blockedArrow(from: Point, to: Point): string {
   return `<path class="blocked" transform="translate(${middle}) rotate(${angle})" d="M-8 -6l11 6l-11 6zM4 -8h3v16h-3z"/>`;
 }
 
-/** `leader, term 2 · the last socks: Bob`. */
+/** Formats a node's state: `n1: leader, term 2 · the last socks: Bob`. */
 export function describeNode(node: NodeView): string {
   return `${node.name}: ${[roleOf(node), describeClock(node), contents(node)].filter((part) => part !== '').join(' · ') || 'up'}`;
 }
 
-/** What a node's copy holds: keys alone where they say it all. */
+/** Formats a node's data, omitting values that equal their keys. */
 function contents({ data = {} }: NodeView): string {
   return Object.entries(data)
     .map(([key, value]) => (key === value ? key : `${key}: ${value}`))
@@ -77,7 +77,7 @@ function contents({ data = {} }: NodeView): string {
 
 const lineHeight = 15;
 
-/** The last two lines of what a copy holds. */
+/** Wraps comma-separated text at about 20 characters, and returns the last two lines. */
 function wrapped(content: string): readonly string[] {
   const lines: string[] = [];
   for (const part of content.split(/(?<=,) /)) {
@@ -120,7 +120,7 @@ export function timelineSvg(scenario: Scenario, { until, frames, operations, cla
         `<rect class="overlap" x="${x(from)}" y="${bottom + 2}" width="${round(Math.max(2, x(to) - x(from)))}" height="6"/>`,
       ]),
     ),
-    // One is named where several would lie upon each other.
+    // Label only the first clash, because several labels would overlap.
     ...(clash ? [text(x(clash.from), bottom + 22, `${clash.holders.join(' and ')}: ${clash.key}`, 'small')] : []),
     ...operations.map((operation) => mark(operation, x(operation.request.at), lane(operation.request.node))),
     ...Array.from({ length: Math.floor(until / (1000 * secondsPerLabel)) + 1 }, (_, index) =>
@@ -129,7 +129,7 @@ export function timelineSvg(scenario: Scenario, { until, frames, operations, cla
   ]);
 }
 
-/** The page styles its drawings with the editor's theme; a file brings its own style. */
+/** CSS for standalone SVG files. The page uses the editor's theme instead. */
 const fileStyle = `text { font: 13px sans-serif; fill: #1f1f1f } .label { font-weight: 600 } .small { font-size: 12px; fill: #555 }
 .partition { fill: #d18616; fill-opacity: 0.15; stroke: #d18616; stroke-dasharray: 2 4 } .overlap, .request.failed { fill: #c72e0f }
 .role { fill: #f3f3f3; stroke: #767676 } .role.active { fill: #005fb8 } .role.down { fill: none; stroke-dasharray: 3 3 }
@@ -148,7 +148,7 @@ interface Stretch {
   readonly frame: Frame;
 }
 
-/** The stretches in which something stayed the same. */
+/** Merges consecutive frames for which `read` returns the same value into intervals. */
 function stretches(frames: readonly Frame[], until: number, read: (frame: Frame) => string | undefined): readonly Stretch[] {
   const result: Stretch[] = [];
   for (const [index, frame] of frames.entries()) {
@@ -186,7 +186,7 @@ function roleClass(node: NodeView): string {
   return `role ${node.up && !node.frozen ? (leads(node) ? 'active' : 'passive') : 'down'}`;
 }
 
-/** Circle: served; cross: told no; diamond: failed. */
+/** Draws a request's outcome: a circle if accepted, a cross if declined, a diamond if failed. */
 function mark(operation: Operation, x: number, y: number): string {
   const { outcome } = operation;
   const classes = `request ${outcome}`;

@@ -1,4 +1,4 @@
-/** Runs a protocol on simulated nodes: one clock, one stream of chance, one event after the other. */
+/** A deterministic discrete-event simulator: runs a protocol on simulated nodes with virtual time and seeded randomness. */
 import { claimsRecord } from './claims';
 import { type Clock, createClock } from './clock';
 import { type Answer, describeAnswer, describeFault, describeRequest } from './describe';
@@ -10,7 +10,7 @@ import { isRequest, nodeNames } from './types';
 
 export interface Plan extends Pick<Scenario, 'nodes' | 'steps' | 'options' | 'seed' | 'network'> {
   readonly until: number;
-  /** Without frames a run is many times faster. */
+  /** Records no frames, which makes a run many times faster. */
   readonly silent?: true;
   /** Frames also show each node's connections and log. */
   readonly detailed?: true;
@@ -31,27 +31,27 @@ interface Machine {
   readonly name: NodeName;
   readonly clock: Clock;
   up: boolean;
-  /** Counts starts: what was entered before a crash is void. */
+  /** The boot count, used to discard timers set before a crash. */
   boots: number;
-  /** What waits for a frozen node to resume; undefined unless it is frozen. */
+  /** Callbacks deferred until a frozen node resumes. Undefined unless it is frozen. */
   backlog: (() => void)[] | undefined;
 }
 
-/** A request on its way; without an answer until the client has one. */
+/** A client request in progress. `answer` is set once the client has a response. */
 interface Open {
   readonly id: number;
   readonly request: Request;
   answer?: Omit<Operation, 'id' | 'request'>;
-  /** How often it was handed from node to node. */
+  /** How many times the request was forwarded. */
   hops: number;
 }
 
-/** How often the nodes are looked at when nothing is told. */
+/** Milliseconds between polls of the nodes' state, which catch changes that log no event. */
 const lookInterval = 250;
 
 const timedOut: Answer = { outcome: 'failed', reason: 'no answer', uncertain: true };
 
-/** The last node has been up longest, the others each this much shorter, as after a rolling deploy. */
+/** The difference in initial uptime between consecutive nodes, in ms, as after a rolling deploy. The last node has been up longest. */
 const uptimeStep = 10_000;
 
 /** Runs a plan to its end. The same plan always gives the same trace. */
@@ -80,7 +80,7 @@ export function run<Message, Disk>(protocol: Protocol<Message, Disk>, plan: Plan
   let events: string[] = [];
   let now = 0;
 
-  // The latest event first; of those of one instant the one that was entered last.
+  // The event queue, sorted latest first so that `pop` returns the next event. Simultaneous events run in scheduling order.
   const agenda: { readonly at: number; readonly act: () => void }[] = [];
 
   function schedule(delay: number, act: () => void): void {
@@ -241,7 +241,7 @@ export function run<Message, Disk>(protocol: Protocol<Message, Disk>, plan: Plan
     tell(`${describeRequest(operation.request)}: ${describeAnswer(answer)}`);
   }
 
-  // What happens to the cluster
+  // Faults
 
   function inflict(fault: Fault): void {
     tell(describeFault(fault));
@@ -280,7 +280,7 @@ export function run<Message, Disk>(protocol: Protocol<Message, Disk>, plan: Plan
     for (let a = 0; a < names.length; a++) for (let b = a + 1; b < names.length; b++) wires.setLink(a, b, group[a] === group[b]);
   }
 
-  /** Makes a frame of what happened at this instant, or of what the nodes have learnt from each other meanwhile. */
+  /** Records a frame if events were logged or the nodes' state has changed. */
   function flush(): void {
     const nodes = silent ? [] : machines.map(viewOf);
     if (events.length === 0 && stateOf(nodes) === stateOf(frames.at(-1)?.nodes ?? [])) return;
@@ -345,7 +345,7 @@ export function run<Message, Disk>(protocol: Protocol<Message, Disk>, plan: Plan
   };
 }
 
-/** What makes a new frame when it changes. The offset of a drifting clock changes all the time, so it does not count. */
+/** Serializes the nodes' state to detect changes. Omits clock offsets, which change constantly under drift. */
 function stateOf(nodes: readonly NodeView[]): string {
   return JSON.stringify(nodes.map((node) => ({ ...node, clock: node.clock?.rate })));
 }

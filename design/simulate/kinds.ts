@@ -1,17 +1,17 @@
-/** What can be simulated: what the clients of a component ask, in its own words, and what they are promised. */
+/** The simulated workload of each kind of use case: the requests that its clients send, and the guarantee to check. */
 import { kinds as decided } from '../decide/kinds/index';
 import { type Check, checkCollection, checkCount, checkExclusive, checkPaidOnce, checkReads, checkValue } from './checks';
 import type { Ask, NodeName } from './types';
 
 export interface Kind {
-  /** What must hold, in one sentence. */
+  /** The guarantee in one sentence. */
   readonly guarantee: string;
   readonly check: Check;
-  /** It holds only once the nodes have met again. */
+  /** Set if the guarantee needs to hold only after the partition heals. */
   readonly eventual?: true;
-  /** It is a node that has something alone, and not a customer. */
+  /** Set if the exclusive holder is a node rather than a customer. */
   readonly role?: true;
-  /** What is asked of this node after so many other requests. */
+  /** Builds the next request to `node`. `before` is the number of earlier requests in the run. */
   readonly ask: (before: number, node: NodeName) => Ask;
 }
 
@@ -21,10 +21,10 @@ function customer(number: number): string {
   return customers[number % customers.length] as string;
 }
 
-/** In the present and in the past, before a key: `buys the last`, `bought the last`. */
+/** A verb phrase to put before a key, in both tenses: `buys the last`, `bought the last`. */
 type Verb = readonly [present: string, past: string];
 
-/** Something that only one can have; `first` goes before the trouble begins. */
+/** A workload in which clients compete for the key `wanted`. The first request, made before any fault, takes the key `first`. */
 function exclusive(guarantee: string, [verb, past]: Verb, first: string, wanted: string, by: 'customer' | 'node' = 'customer'): Kind {
   return {
     guarantee,
@@ -37,7 +37,7 @@ function exclusive(guarantee: string, [verb, past]: Verb, first: string, wanted:
   };
 }
 
-/** Many things, each put there once. */
+/** A workload that adds distinct items to a set. */
 function collection(guarantee: string, things: readonly string[], text: (thing: string, who: string) => string): Kind {
   return {
     guarantee,
@@ -62,7 +62,7 @@ function count(guarantee: string, key: string, text: (who: string) => string): K
   };
 }
 
-/** One value that changes. With `latest` the last change must stand in the end; without, all nodes must only agree. */
+/** A workload that overwrites one value. With `latest` the last write must win; otherwise the nodes only have to agree. */
 function value(guarantee: string, latest: boolean, key: string, text: (value: string, who: string) => string): Kind {
   return {
     guarantee,
@@ -76,7 +76,7 @@ function value(guarantee: string, latest: boolean, key: string, text: (value: st
   };
 }
 
-/** Something that a node does or has alone. */
+/** A workload in which nodes compete for an exclusive role or lock. */
 function role(guarantee: string, verb: Verb, first: string, wanted: string): Kind {
   return { ...exclusive(guarantee, verb, first, wanted, 'node'), role: true };
 }
@@ -92,7 +92,7 @@ const reading: Kind = {
   },
 };
 
-/** By the ids of `design/decide/kinds`, and two that only rules need. */
+/** Keyed by the ids in `design/decide/kinds`. `payments` and `reading` exist only to demonstrate mistakes. */
 export const kinds: Readonly<Record<string, Kind>> = {
   inventory: exclusive('Nothing is sold twice.', ['buys the last', 'bought the last'], 'hat', 'socks'),
   money: exclusive('No money is spent twice.', ['spends', 'spent'], 'the first €50', 'the last €50'),
@@ -156,7 +156,7 @@ export const kinds: Readonly<Record<string, Kind>> = {
 
 const ownTitles: Readonly<Record<string, string>> = { payments: 'Payments', reading: 'A read after a change' };
 
-/** As in a list. */
+/** Returns the kind's display label. */
 export function kindTitle(id: string): string {
   return Object.hasOwn(decided, id) ? decided[id as keyof typeof decided].text : (ownTitles[id] ?? id);
 }

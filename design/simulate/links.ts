@@ -26,7 +26,7 @@ export function sidesOf(names: readonly NodeName[], links: Links): readonly (rea
   return sides;
 }
 
-/** `n1 n2 | n3 n4 n5`, or the single links: `n1–n2, n3→n1`. */
+/** Formats the cuts as sides (`n1 n2 | n3 n4 n5`) or as individual links (`n1–n2, n3→n1`). */
 export function describeCuts(frame: Frame): string {
   const names = frame.nodes.map(({ name }) => name);
   const sides = sidesOf(names, frame);

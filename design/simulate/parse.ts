@@ -1,4 +1,4 @@
-/** Reads a scenario from a file, a command argument or a message, and says what is wrong with it and where. */
+/** Parses and validates a scenario from a file, a command argument or a message. */
 import { limits } from '../../core/text/limits';
 import { fromFile, type ScenarioFile } from './file/format';
 import { protocols } from './file/protocols';
@@ -7,7 +7,7 @@ import { longestRun, nodeNames, type Scenario } from './types';
 import { ways } from './ways';
 
 export interface ScenarioError {
-  /** As `steps[2].node`; empty for the whole. */
+  /** The location of the error, such as `steps[2].node`. Empty for the whole input. */
   readonly path: string;
   readonly message: string;
 }
@@ -18,7 +18,7 @@ type Fields = Readonly<Record<string, unknown>>;
 type Validator = (value: unknown, path: string) => readonly ScenarioError[];
 type Shape = Readonly<Record<string, Validator>>;
 
-/** Takes both forms: with a `protocol`, or with a `way` and a `kind`. */
+/** Accepts both scenario formats: one with a `protocol` key, and one with `way` and `kind` keys. */
 export function parseScenario(input: unknown): { readonly scenario: Scenario } | { readonly errors: readonly ScenarioError[] } {
   if (!isRecord(input)) return { errors: expected('an object with `protocol`, `nodes` and `steps`', input, '') };
   const hasWay = 'way' in input && !('protocol' in input);
@@ -30,7 +30,7 @@ export function parseScenario(input: unknown): { readonly scenario: Scenario } |
   return { scenario: fromFile({ ...input, ...(options && { options }) } as unknown as ScenarioFile) };
 }
 
-/** Undefined for what is not a scenario. */
+/** Like `parseScenario`, but returns undefined for invalid input. */
 export function readScenario(input: unknown): Scenario | undefined {
   const parsed = parseScenario(input);
   return 'scenario' in parsed ? parsed.scenario : undefined;
@@ -147,7 +147,7 @@ function optional(validator: Validator): Validator {
   return (value, path) => (value === undefined ? [] : validator(value, path));
 }
 
-/** The second sees only what the first accepts. */
+/** Runs `second` only if `first` finds no errors. */
 function inOrder(first: Validator, second: Validator): Validator {
   return (value, path) => {
     const errors = first(value, path);

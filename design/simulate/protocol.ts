@@ -1,4 +1,7 @@
-/** What a protocol is to the engine: a node's state in a closure, everything else asked of its host. Nodes are numbers from 0. */
+/**
+ * The interface between the engine and a protocol. Each node keeps its state in a closure, and uses its `Host` for time and I/O. Nodes are
+ * numbered from 0.
+ */
 import type { Ask, NodeDetails } from './types';
 
 /** A client's request on its way through the cluster. */
@@ -10,32 +13,32 @@ export interface Host<Message> {
   readonly self: number;
   /** How many machines there are; a database is the last one. */
   readonly size: number;
-  /** The whole cluster starts now: all nodes are up and connected. */
+  /** True at the start of the run, when all nodes are up and connected. False after a restart. */
   readonly first: boolean;
   name(node: number): string;
-  /** About the time since this VM started. */
+  /** Milliseconds since this VM started, subject to clock drift. */
   monotonic(): number;
   /** The wall clock: it may be wrong. */
   wall(): number;
-  /** Nothing is sent to a node that is not connected. */
+  /** Drops the message if the target is not connected. */
   send(to: number, message: Message): void;
   /** Calls back after so many milliseconds on this node's clock, unless this node crashes or the returned function is called. */
   after(delay: number, act: () => void): () => void;
   /** A whole number from `low` to `high`, both included. */
   random(low: number, high: number): number;
-  /** `Node.list/0`. */
+  /** Returns the connected peers, like `Node.list/0`. */
   connected(): readonly number[];
-  /** It is done; `value` is what a read returns, or who has what was taken. */
+  /** Confirms a request. `value` is the result of a read, or the new holder after a `take`. */
   accept(request: Pending, value?: string): void;
-  /** It cannot be had. */
+  /** Rejects a request, for example because the key is already taken. */
   decline(request: Pending, reason: string): void;
   fail(request: Pending, reason: string): void;
   /** Hands a request to another node, which answers through this one. */
   forward(request: Pending, to: number): void;
-  /** This node runs what should run once, or no longer does. */
+  /** `hold` and `release` record that this node starts or stops holding an exclusive key. */
   hold(key: string): void;
   release(key: string): void;
-  /** Tells the reader what happened here; the node's name is put in front. */
+  /** Logs an event in the trace, prefixed with the node's name. */
   note(text: string): void;
 }
 
@@ -45,7 +48,7 @@ export interface Replica<Message, Disk = undefined> {
   request(request: Pending): void;
   nodeUp?(peer: number): void;
   nodeDown?(peer: number): void;
-  /** What a crash leaves behind; absent where everything is in memory. */
+  /** Returns the state that survives a crash. Absent for in-memory protocols. */
   disk?(): Disk;
   view(): {
     readonly role: string;
@@ -54,7 +57,7 @@ export interface Replica<Message, Disk = undefined> {
     readonly leader?: number | undefined;
     readonly term?: number;
   };
-  /** For a protocol with a replicated log. */
+  /** Returns the replicated log, if the protocol has one. */
   log?(): Pick<NodeDetails, 'term' | 'log' | 'committed'>;
 }
 
@@ -62,12 +65,12 @@ export interface Replica<Message, Disk = undefined> {
 export type Options = Readonly<Record<string, string>>;
 
 export interface Protocol<Message, Disk = undefined> {
-  /** The last machine is a database, which is no part of the Erlang cluster. */
+  /** Set if the last machine is a database outside the Erlang cluster. */
   readonly database?: true;
   start(host: Host<Message>, options: Options, disk: Disk | undefined): Replica<Message, Disk>;
 }
 
-/** Lets a request take effect on these values; says why if it cannot. */
+/** Applies a request to `values`. Returns the reason if it is rejected. */
 export function apply(values: Map<string, string>, { do: what, key, value }: Ask): string | undefined {
   const before = values.get(key);
   if (what === 'take' && before !== undefined && before !== value) return `${before} has it`;
@@ -77,12 +80,12 @@ export function apply(values: Map<string, string>, { do: what, key, value }: Ask
   return undefined;
 }
 
-/** Exact for whole numbers of any size. */
+/** Adds two numeric strings. Exact for integers of any size. */
 export function sum(a: string, b: string): string {
   return String([a, b].every((text) => /^-?\d+$/.test(text)) ? BigInt(a) + BigInt(b) : Number(a) + Number(b));
 }
 
-/** Lets a request take effect, and answers it. */
+/** Applies a request and responds to the client. */
 export function serve(host: Pick<Host<never>, 'accept' | 'decline'>, values: Map<string, string>, request: Pending): void {
   const refusal = apply(values, request);
   if (refusal === undefined) host.accept(request, values.get(request.key));

@@ -1,4 +1,4 @@
-/** The simulation's only source of chance. The same seed gives the same numbers on every engine. */
+/** The simulation's only source of randomness. A seed gives the same numbers on every JavaScript engine. */
 
 /** Tommy Ettinger's mulberry32: numbers in [0, 1). */
 export function randomFrom(seed: number): () => number {

@@ -1,4 +1,4 @@
-/** Which scenario shows what a rule warns of, by the id of the rule. Rules without one have nothing that a partition would show. */
+/** Maps a rule id to the scenario that demonstrates its bug. Rules whose bug a partition would not reveal have none. */
 
 export const presets: Readonly<Record<string, string>> = {
   'clock-wall-conflict-winner': 'wall-clock-timestamps',

@@ -1,4 +1,4 @@
-/** Which scenarios there are, and what happens in each. */
+/** Builds the scenario for a design decision, a simulation model or a preset. */
 import { useOf } from '../decide/decide';
 import type { Considered, Decision } from '../decide/types';
 import { fromFile } from './file/format';
@@ -10,8 +10,8 @@ import { isRequest, type NodeName, nodeNames, type Request, type Scenario } from
 import { type Way, ways } from './ways';
 
 /**
- * What a partition does to a thing of this kind that is kept or run in this way; both are ids of `design/decide`. Undefined where a simulation has
- * nothing to show. The command `netsplit.simulate` shows it: its argument is `{ scenario }`.
+ * Returns the partition scenario for an option and a kind (ids from `design/decide`), or undefined if the pair cannot be simulated. To show
+ * it, pass `{ scenario }` to the command `netsplit.simulate`.
  */
 export function scenarioFor(option: string, kind: string): Scenario | undefined {
   return wayOf(option)?.kinds.includes(kind) ? tell(option, kind) : undefined;
@@ -22,7 +22,7 @@ export function simulatedIn({ situation: { kind = '' }, chosen, recommended, oth
   return [chosen, recommended, ...others].find((one) => one && wayOf(one.option)?.kinds.includes(kind));
 }
 
-/** The scenario of that option, with as many nodes as the design has or assumes, within the 2 to 9 that can be simulated. */
+/** Returns the scenario for a decision, with the design's node count clamped to the supported 2 to 9. */
 export function scenarioOfDecision(decision: Decision): Scenario | undefined {
   const { kind = '' } = decision.situation;
   const nodes = useOf(decision.situation)?.answers.nodes ?? 3;
@@ -30,13 +30,13 @@ export function scenarioOfDecision(decision: Decision): Scenario | undefined {
   return scenario && tell(scenario.way, kind, Math.min(9, Math.max(2, Math.round(nodes))));
 }
 
-/** The scenario of a way that is called by its id, with the kind that shows it best. */
+/** Returns the scenario of the model with this id, using the kind that demonstrates it best. */
 export function scenarioNamed(id: string): Scenario | undefined {
   const kind = wayOf(id)?.kinds[0];
   return kind === undefined ? undefined : tell(id, kind);
 }
 
-/** The scenario of the way with this id, else of the preset. */
+/** Returns the scenario of the model with this id, or else of the preset. */
 export function scenarioOrPreset(id: string): Scenario | undefined {
   const preset = presetNamed(id);
   return scenarioNamed(id) ?? (preset && fromFile(preset.scenario));
@@ -46,12 +46,12 @@ function wayOf(id: string): Way | undefined {
   return Object.hasOwn(ways, id) ? ways[id] : undefined;
 }
 
-/** What runs a scenario: one of the ways, or the protocol that a scenario file names. */
+/** Returns the model that runs a scenario: a built-in one, or the protocol named in a scenario file. */
 export function wayFor({ kind, way }: Pick<Scenario, 'kind' | 'way'>): Way {
   return (kind === fileKind ? protocols[way]?.way : ways[way]) as Way;
 }
 
-/** The scenario of this way and kind, with the way's own story unless another is named; all must exist. */
+/** Builds a scenario for a model and a kind, with the model's default fault script unless `storyId` is given. All ids must exist. */
 export function tell(way: string, kind: string, size?: number, storyId?: string): Scenario {
   const { story: own, database, nodes: best } = ways[way] as Way;
   const story = stories[storyId ?? '']?.story ?? own;
@@ -63,7 +63,7 @@ export function tell(way: string, kind: string, size?: number, storyId?: string)
   return { way, kind, nodes: names.length, steps, ...(storyId !== undefined && { story: storyId }) };
 }
 
-/** What the next client of a node asks. In a scenario file it reads the key that was used last. */
+/** Builds the next client request to a node. For a scenario file, that is a read of the last key used. */
 export function nextRequest({ kind, steps }: Scenario, at: number, node: NodeName): Request {
   const requests = steps.filter(isRequest);
   if (kind !== fileKind) return requestAt(kind, at, node, requests.length);

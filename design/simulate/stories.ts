@@ -1,17 +1,17 @@
-/** What happens to the cluster, and when clients ask. */
+/** Fault scripts: timed sequences of faults and client requests. */
 import type { Fault, NodeName } from './types';
 
-/** A client asks this node for what the kind says. */
+/** A placeholder for a client request to `node`. The kind's workload supplies the content. */
 export interface Question {
   readonly at: number;
   readonly do: 'ask';
   readonly node: NodeName;
 }
 
-/** `all` are the nodes with the database, if there is one, at the end. */
+/** `all` is `nodes` followed by the database, if there is one. */
 export type Story = (nodes: readonly NodeName[], all: readonly NodeName[]) => readonly (Fault | Question)[];
 
-/** The network splits; clients ask on both sides; it heals. */
+/** Splits the network, sends requests to both sides, then heals it. */
 export function split({ inTheMiddle = false, startsOnLarger = false, restarts = false } = {}): Story {
   return (nodes, all) => {
     const smaller = nodes.slice(0, Math.max(1, Math.floor((nodes.length - (inTheMiddle ? 0 : 1)) / 2)));
@@ -21,11 +21,11 @@ export function split({ inTheMiddle = false, startsOnLarger = false, restarts = 
     return [
       { at: 600, do: 'ask', node: startsOnLarger ? there : 'n1' },
       { at: 1500, do: 'split', groups: [smaller, larger] },
-      // When everybody has noticed.
+      // By now every node has detected the partition.
       { at: 4500, do: 'ask', node: there },
       { at: 4700, do: 'ask', node: here },
       { at: 6000, do: 'heal' },
-      // All at once: one after the other they would load the old table from each other.
+      // Restart the minority all at once: in a rolling restart its nodes would load the old table from each other.
       ...(restarts ? smaller.map((node): Fault => ({ at: 7000, do: 'crash', node })) : []),
       ...(restarts ? smaller.map((node): Fault => ({ at: 7500, do: 'restart', node })) : []),
       { at: 9000, do: 'ask', node: there },
@@ -33,7 +33,7 @@ export function split({ inTheMiddle = false, startsOnLarger = false, restarts = 
   };
 }
 
-/** The answer gets lost: the leader is cut off just after the others have heard from it. */
+/** Loses a response: the leader is cut off just after its entry has reached the followers. */
 export const lostAnswer: Story = (nodes) => [
   { at: 1500, do: 'ask', node: 'n1' },
   { at: 1507, do: 'split', groups: [['n1'], nodes.slice(1)] },
@@ -41,7 +41,7 @@ export const lostAnswer: Story = (nodes) => [
   { at: 6000, do: 'heal' },
 ];
 
-/** A clock is wrong by a minute, and its node asks after another one. */
+/** Moves the last node's wall clock by `jump` ms, then sends a request to n1 and one to the last node. */
 export function wrongClock(jump: number): Story {
   return (nodes) => [
     { at: 600, do: 'ask', node: 'n1' },
@@ -51,7 +51,7 @@ export function wrongClock(jump: number): Story {
   ];
 }
 
-/** The last node's clock runs at this rate, and that node asks half a second after the first one. */
+/** Makes the last node's clock run at `rate`, and sends it a request half a second after one to n1. */
 export function clockDrift(rate: number): Story {
   return (nodes) => [
     { at: 300, do: 'drift', node: nodes.at(-1) as NodeName, rate },
@@ -61,7 +61,7 @@ export function clockDrift(rate: number): Story {
   ];
 }
 
-/** The first node can send but not receive, as behind a wrong firewall rule. It is asked at once, and the last node later. */
+/** Lets n1 send but not receive, as with a wrong firewall rule. Sends a request to n1 immediately, and one to the last node later. */
 export const oneWayCut: Story = (nodes, all) => [
   { at: 600, do: 'ask', node: 'n1' },
   ...all.slice(1).map((node): Fault => ({ at: 1500, do: 'cut', link: [node, 'n1'], oneWay: true })),
@@ -70,7 +70,7 @@ export const oneWayCut: Story = (nodes, all) => [
   { at: 6000, do: 'heal' },
 ];
 
-/** The leader's clock runs slow; it is cut off, and is asked after the others have elected a new leader and taken a write. */
+/** Slows the leader's clock and cuts it off, then sends it a request after a new leader has accepted a write. */
 export const slowLeader: Story = (nodes) => [
   { at: 600, do: 'ask', node: 'n1' },
   { at: 1400, do: 'drift', node: 'n1', rate: 0.2 },
@@ -86,7 +86,7 @@ interface NamedStory {
   readonly story: Story;
 }
 
-/** The stories that can be picked for any way, in place of its own. */
+/** Fault scripts that can replace any model's default script. */
 export const stories: Readonly<Record<string, NamedStory>> = {
   'one-way-cut': {
     title: 'One-way cut',

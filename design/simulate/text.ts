@@ -10,7 +10,7 @@ import type { Verdict } from './verdict';
 
 const verdictWords = { kept: 'Safe', broken: 'Unsafe', open: 'Undecided' } as const;
 
-/** `Unsafe: Bob and Carl both bought the last socks.` */
+/** Formats the verdict: `Unsafe: Bob and Carl both bought the last socks.` */
 export function headlineOf({ state, summary, twoOwners }: Verdict): string {
   return `${twoOwners ? 'Two owners, by design' : verdictWords[state]}: ${summary}`;
 }
@@ -20,12 +20,11 @@ export function titleOf(scenario: Scenario): string {
   return scenario.name ?? (scenario.kind === fileKind ? title : `${kindTitle(scenario.kind)}: ${title}`);
 }
 
-/** What the scenario is meant to show. */
 export function descriptionOf(scenario: Scenario): string {
   return scenario.description ?? stories[scenario.story ?? '']?.about ?? wayFor(scenario).about;
 }
 
-/** What happened, second by second, and the verdict. */
+/** Renders the timestamped events, followed by the verdict. */
 export function renderText(scenario: Scenario, trace: Trace, verdict: Verdict): string {
   const lines = [
     titleOf(scenario),

@@ -1,21 +1,21 @@
-/** What goes into a simulation and what comes out of it: plain data. Times are milliseconds since the start of the run. */
+/** The input and output types of a simulation, as plain data. Times are milliseconds since the start of the run. */
 
-/** `n1` … `n9`, and `db` for a database beside them. */
+/** `n1` … `n9`, or `db` for an external database. */
 export type NodeName = string;
 
-/** One run: a thing that a cluster keeps or runs, the way in which it does so, and what happens. */
+/** The input of one run: a workload, the model of its implementation, and the faults and requests. */
 export interface Scenario {
   /** Id of a kind: `cart`. */
   readonly kind: string;
-  /** Id of a way: `delta-crdt`. */
+  /** The id of a simulation model, such as `delta-crdt`. */
   readonly way: string;
   /** 2 to 9. */
   readonly nodes: number;
   /** Steps of the same instant happen in the order given. */
   readonly steps: readonly Step[];
-  /** Id of the story that the steps began as, unless it is the way's own. */
+  /** The id of the fault script that the steps were generated from. Absent for the model's default script. */
   readonly story?: string;
-  /** Latencies and timeouts are drawn from it. */
+  /** The seed for random latencies and timeouts. */
   readonly seed?: number;
   /** When the run ends; by default three seconds after the last step. */
   readonly until?: number;
@@ -33,7 +33,7 @@ export interface Network {
   readonly loss: number;
   /** The share of the protocol's messages that arrives twice. */
   readonly duplicate: number;
-  /** `net_ticktime`. */
+  /** Erlang's `net_ticktime`, in milliseconds. */
   readonly tick: number;
   /** How often a node tries to connect to lost peers, as libcluster's polling strategies do; 0: never. */
   readonly reconnect: number;
@@ -43,7 +43,6 @@ export interface Network {
   readonly timeout: number;
 }
 
-/** Something that happens to the cluster, or that a client asks of one node. */
 export type Step = Fault | Request;
 
 export type Fault =
@@ -51,7 +50,7 @@ export type Fault =
   | { readonly at: number; readonly do: 'cut'; readonly link: readonly [NodeName, NodeName]; readonly oneWay?: boolean }
   /** Nodes of different groups cannot reach each other any more. */
   | { readonly at: number; readonly do: 'split'; readonly groups: readonly (readonly NodeName[])[] }
-  /** One link, or all of them. */
+  /** Heals one link or, without `link`, all of them. */
   | { readonly at: number; readonly do: 'heal'; readonly link?: readonly [NodeName, NodeName] }
   /** The VM is killed: memory is gone, what the protocol keeps on disk stays. */
   | { readonly at: number; readonly do: 'crash' | 'restart'; readonly node: NodeName }
@@ -62,38 +61,38 @@ export type Fault =
   /** The wall clock jumps; the monotonic clock does not. */
   | { readonly at: number; readonly do: 'clock'; readonly node: NodeName; readonly jump: number };
 
-/** What a client asks: to have a key for itself, to store a value under it, to add to it, to remove it, or to read it. */
+/** A client operation on a key. `take` claims the key exclusively. */
 export interface Ask {
   readonly do: 'take' | 'put' | 'add' | 'remove' | 'read';
   readonly key: string;
-  /** Who takes the key, what is put, or how much is added (empty: one). */
+  /** The holder for `take`, the value for `put`, or the amount for `add` (empty means 1). */
   readonly value: string;
-  /** In the words of the component: `Bob buys the last socks`. */
+  /** A description in domain terms, such as `Bob buys the last socks`. */
   readonly text: string;
 }
 
-/** Asked of a node at an instant. */
+/** A client operation, sent to one node at a given time. */
 export interface Request extends Ask {
   readonly at: number;
   readonly node: NodeName;
 }
 
-/** A request and what came of it. */
+/** A request and its outcome. */
 export interface Operation {
   /** Counts from 1. */
   readonly id: number;
   readonly request: Request;
-  /** `no`: it cannot be had, as somebody else has it. `failed`: an error, or no answer, after which nobody knows whether it was done. */
+  /** `no`: rejected because someone else holds the key. `failed`: an error or no response. */
   readonly outcome: 'yes' | 'no' | 'failed';
   readonly reason?: string;
-  /** It failed without an answer, so it may have been applied all the same. */
+  /** Set if the request got no response, and so may still have been applied. */
   readonly uncertain?: true;
   /** What a read returned, or what a remove removed; `nothing` if the key had no value. */
   readonly value?: string;
   readonly answeredAt: number;
 }
 
-/** Somebody had a key from one instant to another. */
+/** A period in which one holder had a key. */
 export interface Hold {
   readonly key: string;
   readonly holder: string;
@@ -101,7 +100,7 @@ export interface Hold {
   readonly to: number;
 }
 
-/** Two had what only one can have. */
+/** A period in which an exclusive key had several holders. */
 export interface Clash {
   readonly key: string;
   readonly holders: readonly string[];
@@ -113,13 +112,13 @@ export interface Clash {
 export interface NodeView {
   readonly name: NodeName;
   readonly up: boolean;
-  /** `leader, term 2`. */
+  /** A display label, such as `leader, term 2`. */
   readonly role: string;
-  /** It leads, or runs something that should run once. */
+  /** Whether the node leads, or runs a process that should be unique. */
   readonly active: boolean;
-  /** It takes itself for the leader, but a majority has elected another in a later term. */
+  /** Set if the node still considers itself leader, although a majority has elected another in a later term. */
   readonly deposed?: true;
-  /** Its copy of the data, if it has one. */
+  /** The node's replica of the data, if it has one. */
   readonly data?: Readonly<Record<string, string>>;
   readonly frozen?: true;
   /** Absent while the clock is right. `offset` is how far the wall clock is ahead. */
@@ -130,7 +129,7 @@ export interface NodeView {
 
 export interface NodeDetails {
   readonly connected: readonly NodeName[];
-  /** The node that this one takes for the leader or holder. */
+  /** The node that this one considers the leader or holder. */
   readonly leader?: NodeName;
   readonly term?: number;
   readonly log?: readonly { readonly term: number; readonly text: string }[];
@@ -141,16 +140,16 @@ export interface NodeDetails {
 /** The cluster at an instant at which something changed. */
 export interface Frame {
   readonly at: number;
-  /** What happened then, as sentences; empty when copies were only exchanged. */
+  /** The events at this instant, as sentences. Empty if the nodes only replicated data. */
   readonly events: readonly string[];
   readonly nodes: readonly NodeView[];
   /** The links that are cut in at least one direction. */
   readonly cut: readonly (readonly [NodeName, NodeName])[];
-  /** Those of them that are cut in one direction only, as `[from, to]`. */
+  /** The subset of `cut` that is cut in one direction only, as `[from, to]`. */
   readonly oneWay: readonly (readonly [NodeName, NodeName])[];
 }
 
-/** Everything that a run shows. */
+/** The complete result of a run. */
 export interface Trace {
   readonly until: number;
   readonly frames: readonly Frame[];
@@ -160,7 +159,7 @@ export interface Trace {
   readonly messages: { readonly sent: number; readonly delivered: number };
 }
 
-/** No step and no run is later than this. */
+/** The maximum duration of a run, and so the latest time of a step. */
 export const longestRun = 120_000;
 
 /** A run goes on for a while after its last step, so that everything can settle. */

@@ -1,4 +1,4 @@
-/** Runs a scenario, and says whether its guarantee held. */
+/** Runs a scenario, and judges whether its guarantee held. */
 import { type Check, copies } from './checks';
 import { listOf } from './describe';
 import { checkKeys } from './file/check';
@@ -12,15 +12,15 @@ export function simulate(scenario: Scenario): Trace {
   return wayFor(scenario).run({ ...scenario, until: scenario.until ?? endAfter(scenario.steps) });
 }
 
-/** What a run shows of the guarantee: that it holds, that it does not, or, while the network is cut, nothing yet. */
+/** Whether the guarantee held. `open` means undecided, for example because the network is still cut at the end. */
 export interface Verdict {
   readonly state: 'kept' | 'broken' | 'open';
   readonly guarantee: string;
-  /** Two nodes had the role at once, which this guarantee allows. */
+  /** Set if two nodes held the role at once, and the guarantee allows that. */
   readonly twoOwners?: true;
   /** One sentence: what went wrong, the guarantee if it held, or why that is not known yet. */
   readonly summary: string;
-  /** The facts of the run that show it. */
+  /** The evidence from the run. */
   readonly text: string;
   /** Who was served while the network was cut, and who was not. */
   readonly service: string;
@@ -31,7 +31,7 @@ export function judge(scenario: Scenario, trace: Trace): Verdict {
   const kind: Omit<Kind, 'ask'> = scenario.kind === fileKind ? keysKind(scenario) : (kinds[scenario.kind] as Kind);
   const { failure, facts } = kind.check(trace);
   const unsettled = whyUnsettled(trace.frames.at(-1) as Frame);
-  // Whoever chooses such a way accepts one holder on each side of a partition.
+  // These models allow one holder on each side of a partition by design.
   const eachSide = kind.role === true && wayFor(scenario).eachSide;
   const guarantee = eachSide ? 'Each side of a partition may have an owner; after the heal, one remains.' : kind.guarantee;
   const verdict = (state: Verdict['state'], summary: string, text: string): Verdict => ({ state, guarantee, summary, text, service });

@@ -1,4 +1,4 @@
-/** The ways to keep or to run something that can be simulated: those that one decides for, and the mistakes that rules find. */
+/** The simulation models: one for each design option that can be simulated, and ones for the mistakes that rules report. */
 
 import type { OptionId } from '../decide/ids';
 import { kinds as decisionKinds } from '../decide/kinds/index';
@@ -23,20 +23,20 @@ import type { Ask, Trace } from './types';
 
 interface Words {
   readonly title: string;
-  /** What happens, in a sentence or two. */
+  /** A sentence or two on how the model behaves under its fault. */
   readonly about: string;
-  /** The kinds that it can keep, the one that shows it best first. */
+  /** The supported kinds, starting with the one that demonstrates the model best. */
   readonly kinds: readonly string[];
-  /** Those of the protocol. */
+  /** Options for the protocol. */
   readonly options?: Options;
   readonly nodes?: number;
   readonly story?: Story;
-  /** Who chooses it accepts that each side of a partition has its own. */
+  /** Whether one owner on each side of a partition is acceptable by design. */
   readonly eachSide?: boolean;
 }
 
 export interface Way extends Required<Omit<Words, 'options'>> {
-  /** It has a database as one more machine. */
+  /** Whether the model adds a database as an extra machine. */
   readonly database: boolean;
   readonly run: (plan: Plan) => Trace;
 }
@@ -58,10 +58,10 @@ const copies = 'Every node reads its own copy, which is old while the node is cu
 const merge = 'Both sides go on, and their copies are merged afterwards.';
 const restarted = 'The side that cannot see the process starts another one.';
 
-/** What runs processes, and keeps nothing. */
+/** Settings for models that place processes and store no data. */
 const processes = { asks: ['take'], eachSide: true } as const;
 
-/** By the ids of `design/decide/options`: the kinds are those for which they are considered, the best first. */
+/** The models of design options, by option id. Each supports the kinds that consider the option, best fit first. */
 const decisions: readonly (readonly [OptionId, Way])[] = [
   decided('ra', raft, { about: majority }),
   decided('khepri', raft, { about: majority }),
@@ -85,7 +85,7 @@ const decisions: readonly (readonly [OptionId, Way])[] = [
   ),
   decided('raft-groups', raft, { about: `One of the groups is shown. ${majority}` }),
   decided('shards', database, { about: `One of the databases is shown. ${outside}` }),
-  // It copies the state of processes; which of them runs is up to others.
+  // Exclude `entity`: a CRDT replicates the state of processes, but does not decide where they run.
   decided('delta-crdt', deltaCrdt, { about: merge, without: 'entity' }),
   decided('yjs', deltaCrdt, { about: merge }),
   decided('counters-per-node', deltaCrdt, { about: 'Each node counts for itself, and the sum is right when all have met.', asks: ['add'] }),
@@ -118,12 +118,12 @@ function decided<Message, Disk>(
       ([id, { fits }]) => fits[option] && kinds[id] && id !== without && (asks === undefined || asks.includes(kinds[id].ask(0, 'n1').do)),
     )
     .sort(([, a], [, b]) => (b.fits[option]?.[0] ?? 0) - (a.fits[option]?.[0] ?? 0));
-  // Replicated state in general shows a way less well than any specific use.
+  // Put the generic kind `state` last: any specific use case is a better demonstration.
   const ids = considered.map(([id]) => id).sort((a, b) => Number(a === 'state') - Number(b === 'state'));
   return [option, way(protocol, { ...words, title: designOptions[option].name, kinds: ids })];
 }
 
-/** What rules warn of. */
+/** Models of the mistakes that lint rules report. */
 const mistakes: Readonly<Record<string, Way>> = {
   'leader-by-visibility': way(election, {
     title: 'The first visible node leads',

@@ -1,9 +1,9 @@
 /** Removes what terminals, collectors and JSON add to a log line. */
 
 export interface CleanLine {
-  /** Has a line break where the line had an escaped one. */
+  /** The cleaned text. Escaped newlines have become real ones. */
   readonly text: string;
-  /** The pod, container or machine in its prefix. */
+  /** The pod, container or machine named in the line's prefix. */
   readonly source: string | undefined;
 }
 
@@ -35,7 +35,7 @@ const controls =
 
 const timestamp = String.raw`\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d[\d.,]{0,10}(?:Z|[+-]\d\d:?\d\d)?`;
 
-/** Each has at most one group: the source. They can be nested, as in `kubectl logs --prefix --timestamps`. */
+/** Patterns for log collector prefixes. Each captures at most the source. They can nest, as in `kubectl logs --prefix --timestamps`. */
 const prefixes: readonly string[] = [
   // A quotation in Markdown
   '>',

@@ -1,4 +1,4 @@
-/** Lines that are no symptom, but tell which cause of another line is the right one. */
+/** Log lines that are not symptoms themselves, but help to choose among another line's causes. */
 import type { Log, LogLine, Sighting } from './log-line';
 import { hostOf, isShell, unnamed } from './node-names';
 
@@ -27,7 +27,7 @@ export const shellCommand: LogLine = {
 /** A row of `kubectl get services`. */
 export const clusterIp: LogLine = { forms: ['ClusterIP <host>'] };
 
-/** What epmd answered. `name` is there if the host has only one node. */
+/** Matches epmd's list of names. `name` is captured only if the host has a single node. */
 export const epmdNames: LogLine = {
   forms: ['erl_epmd.names(<host>)', 'erl_epmd:names(<host>).', 'net_adm.names(<host>)', 'net_adm:names(<host>).'].flatMap((call) => [
     `${call} {:ok, [{<name>, <port>}]}`,
@@ -35,7 +35,7 @@ export const epmdNames: LogLine = {
   ]),
 };
 
-/** The sign is all that is read of the cookie. */
+/** Matches a cookie that starts with a sign. Only the sign is captured, never the cookie. */
 export const cookieWithSign: LogLine = { forms: ['RELEASE_COOKIE=<sign>', 'setcookie <sign>', '--cookie <sign>'] };
 
 export const setCookie: LogLine = { forms: ['Node.set_cookie', 'erlang:set_cookie', 'erlang.set_cookie'] };
@@ -64,7 +64,7 @@ export const notifierRecovered: LogLine = { forms: ['notifier is receiving messa
 
 export const stagerRecovered: LogLine = { forms: ['job staging switched back to global mode'] };
 
-/** Bandit and Cowboy, when they start. */
+/** Logged by Bandit and Cowboy when they start an HTTPS listener. */
 export const httpsListener: LogLine = { forms: ['(https)'] };
 
 export const tlsAlert: LogLine = {
@@ -97,14 +97,14 @@ export const shellFailure: LogLine = { forms: shellFailedForms };
 
 export const nameKind: LogLine = { forms: ['longnames', 'shortnames'] };
 
-/** Frames and commands of a VM that has not started the application. */
+/** Stack frames and commands which show that the VM has not started the application. */
 export const releaseTask: LogLine = {
   forms: ['Ecto.Migrator.', 'Ecto.Migration.Runner.', 'bin/<word> eval', '.Release.', '--no-start'],
 };
 
 export const childStart: LogLine = { forms: ['failed to start child', 'failed_to_start_child'] };
 
-/** The error was raised on another node, for a caller on this one, or the reverse. */
+/** Signs that an error and its caller were on different nodes. */
 export const remoteCaller: LogLine = {
   forms: [
     ':erpc.call/',
@@ -195,7 +195,7 @@ export interface NamedNode {
 const namesIn = (log: Log): readonly NamedNode[] =>
   log.all(ownName).map((seen) => ({ name: seen.values.self ?? seen.values.node ?? '', seen }));
 
-/** The names that the servers of the log give for themselves. */
+/** Returns the names that the logging nodes report for themselves, excluding remote shells and unnamed nodes. */
 export const ownNames = (log: Log): readonly NamedNode[] =>
   namesIn(log).filter(({ name }) => hostOf(name) && name !== unnamed && !isShell(name));
 

@@ -1,9 +1,9 @@
-/** Tells from its first bytes how a log is encoded, or why it cannot be read. */
+/** Detects a log's encoding from its first bytes, or explains why it cannot be read. */
 
-/** Enough to tell the format. */
+/** The number of bytes inspected to detect the format. */
 export const headSize = 4096;
 
-/** By their first bytes. */
+/** Unsupported formats, by their magic bytes in hex. */
 const unreadable: readonly (readonly [magic: string, what: string])[] = [
   ['504b0304', 'a zip archive. Unpack it, or pipe it in with `unzip -p`'],
   ['28b52ffd', 'compressed with zstd. Pipe it in with `zstdcat`'],
@@ -26,7 +26,7 @@ export function logEncodingOf(bytes: Uint8Array): { readonly encoding: string } 
   const [even, odd] = [0, 1].map((parity) => share((byte, at) => byte === 0 && at % 2 === parity)) as [number, number];
   if (odd > 0.35 && even < 0.05) return { encoding: 'utf-16le' };
   if (even > 0.35 && odd < 0.05) return { encoding: 'utf-16be' };
-  // A log that was truncated while it was open begins with zeros, and one from Docker's API has some before each line.
+  // Ignore NUL bytes: a log truncated while open starts with them, and Docker's API puts some before each line.
   const isBinary = share((byte) => byte > 0 && byte < 0x20 && !'\b\t\n\r\x1b'.includes(String.fromCharCode(byte))) > 0.04;
   if (isBinary || start.startsWith('7f454c46') || start.startsWith('89504e47')) return { reason: 'binary, not a log' };
   return { encoding: 'utf-8' };

@@ -1,61 +1,61 @@
-/** How the catalogue describes a log line, and what it may ask about the rest of the log. */
+/** Types for the catalogue's log line patterns, and helpers for querying the rest of the log. */
 import type { Likelihood } from '../diagnosis';
 import type { Placeholders } from '../placeholders';
 
 export interface LogLine {
-  /** Its wordings in different versions, as templates: see `template.ts`. The first that matches is used. */
+  /** The line's wordings across versions, as templates (see `template.ts`). The first match wins. */
   readonly forms: readonly string[];
-  /** It is logged at an interval while a failure lasts. After a long pause it is another failure, and only the last is kept. */
+  /** Set if the line is logged periodically while a failure lasts. A long pause starts a new failure, and only the last one is kept. */
   readonly repeats?: true;
-  /** Any application logs it, so it does not count as a line about nodes. */
+  /** Set for a line that any application may log. It is not counted among the recognized cluster lines. */
   readonly isOrdinary?: true;
 }
 
-/** A line that has causes. Any other only adds to what these say. */
+/** A line that points to causes. Other `LogLine`s only provide context for these. */
 export interface KnownLine extends LogLine {
-  /** The project, and its file or module that writes the text. */
+  /** The project, and its file or module, that emits the line. */
   readonly origin: string;
-  /** What its words alone allow, most likely first. */
+  /** The causes that the line's text alone allows, most likely first. */
   readonly causes: readonly [string, ...string[]];
-  /** Weighs them by its values and the rest of the log. Read it through `suspicionsOf`, which limits what it may claim. */
+  /** Ranks the causes using the captured values and the rest of the log. Call it through `suspicionsOf`, which caps its confidence. */
   suggests?(seen: Sighting, log: Log): readonly Suspicion[];
-  /** It only reports the outcome: its `possible` causes are left out if another line explains its symptom. */
+  /** Set if the line reports only an outcome. Its `possible` causes are dropped if another line explains the same symptom. */
   readonly isVague?: true;
-  /** What the line leaves open if none of its causes is certain, and how to find out. */
+  /** Advice on how to narrow down the cause, shown if none of the line's causes is certain. */
   readonly leavesOpen?: string | ((seen: Sighting, log: Log) => string | undefined);
-  /** Whether the failure has ended. Then the line gives no cause, and is no evidence for another. */
+  /** Whether the failure has ended. If so, the line suggests no cause and is not used as evidence. */
   isOver?(seen: Sighting, log: Log): boolean;
 }
 
 /** All occurrences of a line that have the same values and source. */
 export interface Sighting {
-  /** The text of each hole of the template, without quotes. Not masked. */
+  /** The text captured by each template placeholder, unquoted. Secrets are not masked. */
   readonly values: Readonly<Record<string, string | undefined>>;
-  /** The recognised part of the line, masked. */
+  /** The matched part of the line, with secrets masked. */
   readonly text: string;
   readonly file: string | undefined;
-  /** Equal for lines of one input that have the same pod, container or machine in their prefix. */
+  /** Identifies the writer: the input, plus the pod, container or machine in the line's prefix. */
   readonly source: string;
-  /** The first and the last line, from 1. */
+  /** The 1-based line numbers of the first and last occurrence. */
   readonly line: number;
   readonly lastLine: number;
   readonly count: number;
-  /** Of the first and the last line, if they have one: see `time.ts`. */
+  /** The times of the first and last occurrence in seconds since midnight, if logged. */
   readonly time: number | undefined;
   readonly lastTime: number | undefined;
-  /** The place of the last occurrence among all recognised lines: a JSON record may hold several on one line. */
+  /** The position of the last occurrence among all matches. Line numbers are not enough: a JSON record may hold several matches. */
   readonly sequence: number;
 }
 
 export interface Log {
   all(line: LogLine): readonly Sighting[];
-  /** What each source logged, in sightings of any line. */
+  /** All matches, grouped by `source`. */
   readonly bySource: ReadonlyMap<string, readonly Sighting[]>;
-  /** Absent without the probe's output. */
+  /** The cluster's current state. Absent without probe output. */
   readonly present?: Present;
 }
 
-/** The cluster as the probe found it, which is taken to be later than the logs. */
+/** The cluster as the probe found it, assumed to be more recent than the logs. */
 export interface Present {
   readonly names: readonly string[];
   areLinked(a: string, b: string): boolean;
@@ -67,15 +67,15 @@ export interface Suspicion {
   /** The id of a hypothesis of any symptom. */
   readonly cause: string;
   readonly likelihood: Likelihood;
-  /** Other lines that support it. */
+  /** Other log matches that support this cause. */
   readonly with: readonly Sighting[];
-  /** The value of the line itself that separates this cause from its others. */
+  /** The captured value that distinguishes this cause from the line's other causes. */
   readonly detail?: string | undefined;
-  /** What follows from several lines together. It is shown before them. */
+  /** An inference from several lines, shown before them in the evidence. */
   readonly conclusion?: string;
-  /** The log shows that it is over: it is reported only if nothing else is. */
+  /** Set if the log shows that the failure has ended. Such a cause is reported only if no other is. */
   readonly isResolved?: true;
-  /** For the command that confirms it. Those of the sightings are used without being named here. */
+  /** Extra values for the confirming command. Values captured by the matches are added automatically. */
   readonly placeholders?: Placeholders;
 }
 
@@ -94,8 +94,8 @@ export const possible = suspect('possible');
 export const shownBy = (detail: string | undefined, suspicion: Suspicion): Suspicion => ({ ...suspicion, detail });
 
 /**
- * What a line says. A cause is certain only if the line has no other, or a value or another line separates it from them.
- * A cause that is preferred without such a detail is at most likely, and the others are listed after it.
+ * Returns the causes that a matched line suggests. A cause is certain only if it is the line's only cause, or if a captured value or
+ * another line singles it out. Without such support it is at most likely, and the line's other causes are listed after it.
  */
 export function suspicionsOf(line: KnownLine, seen: Sighting, log: Log): readonly Suspicion[] {
   const { causes } = line;
@@ -116,23 +116,26 @@ export function before(causes: readonly string[], ...suspicions: readonly (Suspi
   return [...first, ...causes.filter((cause) => !first.some((one) => one.cause === cause)).map((cause) => possible(cause))];
 }
 
-/** A sighting at most `above` lines before or `below` lines after a known position of another, such as a frame of its stack trace. */
+/**
+ * Finds a match of `line`, such as a stack frame, at most `above` lines before or `below` lines after the first or last occurrence of
+ * `seen`, in the same source.
+ */
 export function beside(seen: Sighting, line: LogLine, log: Log, above: number, below: number): Sighting | undefined {
   const isClose = (at: number) => [seen.line, seen.lastLine].some((own) => at >= own - above && at <= own + below);
   return log.all(line).find((other) => other.source === seen.source && (isClose(other.line) || isClose(other.lastLine)));
 }
 
-/** The first sighting of a line from the same source within some lines of another. */
+/** Finds the first match of `line` from the same source within `distance` lines of `seen`. */
 export function near(seen: Sighting, line: LogLine, log: Log, distance = 40): Sighting | undefined {
   return log
     .all(line)
     .find((other) => other.source === seen.source && other.line <= seen.lastLine + distance && other.lastLine >= seen.line - distance);
 }
 
-/** The first sighting of a line that the same source logged after the last occurrence of another. */
+/** Finds the first match of `line` that the same source logged after the last occurrence of `seen`. */
 export function after(seen: Sighting, line: LogLine, log: Log, matches: (other: Sighting) => boolean = () => true): Sighting | undefined {
   return log.all(line).find((other) => other.source === seen.source && other.sequence > seen.sequence && matches(other));
 }
 
-/** The order of lines in different files is not known. */
+/** Whether `earlier` may have been logged before `later`. Always true across files, whose order is unknown. */
 export const mayPrecede = (earlier: Sighting, later: Sighting): boolean => earlier.file !== later.file || earlier.line <= later.lastLine;

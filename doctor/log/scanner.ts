@@ -7,13 +7,13 @@ import type { Log, LogLine, Sighting } from './log-line';
 import { compileTemplate, longestMatch, type Match, type Template } from './template';
 import { elapsed, timeOf } from './time';
 
-/** Characters that are searched at once. */
+/** The number of characters scanned per block. */
 const blockSize = 131_072;
 
-/** Different sightings that are kept of each line. */
+/** The maximum number of distinct matches kept per line pattern. */
 export const mostSightings = 500;
 
-/** A line that repeats has paused if it is late by this many seconds, and by this many of its intervals. */
+/** A repeating line has paused if the gap since its last occurrence exceeds both `seconds` and `intervals` times its mean interval. */
 const pause = { seconds: 30, intervals: 4 };
 
 export interface Scanner {
@@ -24,18 +24,18 @@ export interface Scanner {
 }
 
 export interface ScannedLog extends Log {
-  /** A line had more than `mostSightings` variants. */
+  /** Whether a line pattern had more than `maxMatchesPerPattern` distinct matches. */
   readonly isTruncated: boolean;
-  /** The input has log lines, known or not, and not only the probe's output. */
+  /** Whether the input has timestamped log lines, recognized or not, and not just probe output. */
   readonly hasLogs: boolean;
-  /** How many lines are not empty, apart from the probe's, and in how many of them a known line begins. */
+  /** The number of non-empty lines, excluding probe output, and the number of those in which a known line starts. */
   readonly lines: number;
   readonly knownLines: number;
 }
 
 interface Row {
   readonly text: string;
-  /** With its prefix, which may have the time. */
+  /** The original line, including its prefix, which may hold the timestamp. */
   readonly raw: string;
   readonly line: number;
   readonly source: string;
@@ -43,7 +43,7 @@ interface Row {
 
 type Counted = { -readonly [key in keyof Sighting]: Sighting[key] };
 
-/** A slice would keep the whole block that it was cut from in memory. */
+/** Copies a string, because a slice would keep the whole block that it came from in memory. */
 const copied = (text: string): string => [...text].join('');
 
 interface Patterns {
@@ -54,7 +54,7 @@ interface Patterns {
 
 const compiled = new WeakMap<readonly LogLine[], Patterns>();
 
-/** One pattern for many sequences of patterns. They share their beginnings, so more of them cost little more. */
+/** Builds one regex from many pattern sequences. Common prefixes are merged as in a trie, so additional sequences cost little. */
 function anyOf(sequences: readonly (readonly string[])[]): string {
   const rests = new Map<string, string[][]>();
   for (const [first, ...rest] of sequences) {
@@ -84,12 +84,12 @@ export function createScanner(known: readonly LogLine[]): Scanner {
   const { starts, byFirstChar } = patterns;
 
   const sightings = new Map(known.map((line) => [line, new Map<string, Counted>()]));
-  /** Where the last match of each line ends, from the start of `rows`: two forms of a line must not count the same text. */
+  /** The end offset in `rows` of each pattern's last match, so that two forms of one line do not count the same text. */
   const matchedUpTo = new Map<LogLine, number>();
   let isTruncated = false;
   let hasLogs = false;
   const counts = { lines: 0, knownLines: 0 };
-  /** The number of the last line of this input that each count includes. */
+  /** The last line number added to each count, so that no line is counted twice. */
   let counted = { lines: 0, knownLines: 0 };
   let file: string | undefined;
   let input = 0;
@@ -105,7 +105,7 @@ export function createScanner(known: readonly LogLine[]): Scanner {
   }
 
   function addLine(raw: string, line: number): void {
-    // The probe's output has a reader of its own, and its names would pass for those of the log's node.
+    // Skip probe output: it has its own reader, and its node names would be mistaken for the logging node's.
     if (raw.includes('netsplit-probe v')) return;
     const clean = cleanLine(raw);
     // A line without a prefix continues the one before it.

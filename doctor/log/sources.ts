@@ -1,4 +1,4 @@
-/** Which node wrote which part of the input. Few lines say so, but no node logs itself as a peer. */
+/** Infers which node wrote each part of the input. Few lines name their writer, but no node logs itself as a peer. */
 import { peerOf } from './context';
 import type { Log } from './log-line';
 import { hostOf, isShell } from './node-names';

@@ -1,4 +1,4 @@
-/** What the lines of a log suggest, collected for each cause. */
+/** Groups the suspicions raised by log lines into one suspect per cause. */
 
 import { mask } from '../../core/text/mask';
 import { hypotheses } from '../causes';
@@ -23,7 +23,7 @@ export const likelihoods: readonly Likelihood[] = ['certain', 'likely', 'possibl
 export const compareSuspects = (a: Suspect, b: Suspect): number =>
   likelihoods.indexOf(a.likelihood) - likelihoods.indexOf(b.likelihood) || a.order - b.order;
 
-/** Lines of the log that are shown for one cause. */
+/** The maximum number of log lines shown for one cause. */
 const mostEvidence = 5;
 
 interface Reading {
@@ -45,7 +45,8 @@ function readingsOf(whole: Log, lines: readonly KnownLine[]): readonly Reading[]
   const current = read({ ...whole, all: (line) => lasting.get(line) ?? whole.all(line) }).filter(({ suspicions }) =>
     suspicions.some(({ isResolved }) => !isResolved),
   );
-  // Who passes the lines of one node asks what they mean, and who passes those of the cluster asks what is wrong with it.
+  // For a single node's log, fall back to explaining resolved failures: the user wants to know what the lines mean. For a whole cluster,
+  // report only current problems.
   const isExcerpt = !whole.present && whole.bySource.size === 1;
   const readings = current.length === 0 && isExcerpt ? read(whole) : current;
   const explained = new Set(readings.flatMap(({ suspicions }) => suspicions.filter((suspicion) => !isGuess(suspicion)).map(symptomOf)));
@@ -55,7 +56,7 @@ function readingsOf(whole: Log, lines: readonly KnownLine[]): readonly Reading[]
   });
 }
 
-/** What a line leaves open, for as long as one of its `guesses` stands. */
+/** Advice on narrowing down a cause, shown while at least one of `guesses` remains unconfirmed. */
 export interface Question {
   readonly text: string;
   readonly guesses: readonly string[];
@@ -88,7 +89,7 @@ export function suspectsIn(
     const [best] = list.sort((a, b) => compareSuspects(a.suspect, b.suspect));
     if (!best) return [];
     const strongest = list.filter(({ suspect }) => suspect.likelihood === best.suspect.likelihood);
-    // One sighting of each kind of line comes before more of the same kind.
+    // Show one match of each line pattern before further matches of the same pattern.
     const firsts = [...new Set(strongest.map(({ line }) => line))].flatMap((kind) => strongest.find(({ line }) => line === kind) ?? []);
     const shown = [...new Set([...firsts, ...strongest].flatMap(({ support }) => support))].slice(0, mostEvidence);
     const placeholders = Object.assign({}, ...firsts.map(({ suspect }) => suspect.placeholders).reverse());

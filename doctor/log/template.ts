@@ -1,12 +1,12 @@
 /**
- * Templates of log lines. A template is the line in Elixir notation, and begins with literal text.
+ * Compiles log line templates to regexes. A template is the line in Elixir notation, and starts with literal text.
  *
- * - A line break may fall anywhere, and a space stands for any white space or none.
- * - Stray spaces, which copying leaves behind, may stand in literal text and around holes.
- * - The colon of `:atom` is optional, so Erlang notation matches too. A quote is any number of either kind.
- * - `^` and `$` are the start and the end of a line or of a string in it.
- * - `<name>` is a hole, of the kind that `holes` gives its name. `…` skips a few lines at most, and what it skips is never shown.
- *   It skips no `(EXIT)`, so a call does not get the reason of the next one.
+ * - A line break may occur anywhere, and a space matches any white space or none.
+ * - Stray spaces from copy and paste may occur in literal text and around placeholders.
+ * - The colon of `:atom` is optional, so Erlang notation matches too. A quote matches up to two quotes of either kind.
+ * - `^` and `$` match the start and end of a line, or of a string in it.
+ * - `<name>` is a placeholder (a hole), whose pattern is in `holes`.
+ * - `…` skips a few lines at most, which are never shown. It stops at `(EXIT)`, so a call does not get the next call's reason.
  *
  * Every repetition is bounded, so a search takes linear time.
  */
@@ -14,25 +14,25 @@
 /** No template matches more characters than this. */
 export const longestMatch = 4096;
 
-/** Keeps the pattern of all starts small enough for V8 to optimise it. */
+/** The maximum prefix length per template. Keeps the combined prefix regex small enough for V8 to optimize. */
 const longestStart = 12;
 
 const escaped = (char: string): string => char.replace(/[\\^$.*+?()[\]{}|/]/, '\\$&');
 
-/** The lookbehind keeps it from competing with a space of the template, which would multiply the backtracking. */
+/** Matches optional stray spaces. The lookbehind prevents overlap with a space in the template, which would multiply backtracking. */
 const straySpaces = String.raw`(?:(?<=\S)[^\S\n]{1,4})?`;
 
 /** Allows a line break after each character. */
 const wrapped = (literal: string): string => [...literal].map((char) => `${escaped(char)}\\n?`).join('');
 
-/** Text in quotes shows where it ends. Without them it continues on the next line only if literal text follows. */
+/** Matches an unquoted run of `chars`. It may wrap onto the next line only if more of the template follows to mark its end. */
 const run = (chars: string, isLast: boolean): string => (isLast ? `[${chars}]{1,255}` : `[\\n${chars}]{1,255}?`);
 const quoted = String.raw`(?:~\n?c\n?|:\s?)?["']{1,2}[^"' ]{0,255}["']{1,2}`;
 const quotedNode = `["']{1,2}[^"' @]{0,255}@[^"' ]{0,255}["']{1,2}`;
 
 type Hole = (isLast: boolean) => string;
 
-/** Without quotes, a line break before the end of the `@` is still recognised. */
+/** Matches an unquoted node name, allowing a line break before or right after the `@`. */
 const bareNode: Hole = (isLast) => `[\\w-]{1,255}(?:\\n[\\w-]{0,255})?@\\n?${run(String.raw`\w.:%-`, isLast)}`;
 const name: Hole = (isLast) => `${quoted}|:?\\n?(?:${wrapped('nonode@nohost')}|${bareNode(isLast)}|${run(String.raw`\w.@:%/-`, isLast)})`;
 const word: Hole = (isLast) => `${quoted}|:?${run(String.raw`\w.-`, isLast)}`;
@@ -46,15 +46,15 @@ const holes: Readonly<Record<string, Hole>> = {
   host: name,
   service: name,
   account: word,
-  /** A node name that is written as an Elixir atom: for lines whose words other programs log too. */
+  /** Only a node name written as an Elixir atom. Use it for wordings that other programs log too. */
   node: (isLast) => `:\\n?(?: ?${quotedNode}|${wrapped('nonode@nohost')}|${bareNode(isLast)})`,
-  /** The same, or as Erlang prints it. */
+  /** A node name in Elixir or Erlang notation. */
   erlang: (isLast) => `:?\\n?(?:${quotedNode}|${bareNode(isLast)})`,
   word,
   reason: word,
-  /** An atom, and never a string: that could be a token. */
+  /** An atom but never a string, which could be a secret token. */
   module: (isLast) => `(?::\\n?"|')[^"' ]{0,255}["']|:?${run(String.raw`\w.`, isLast)}`,
-  /** A name as Elixir prints it: for lines whose words other programs log too. */
+  /** Only an Elixir alias or atom. Use it for wordings that other programs log too. */
   alias: () => String.raw`[A-Z:][\w.]{0,255}`,
   resource: word,
   namespace: word,
@@ -67,11 +67,11 @@ const holes: Readonly<Record<string, Hole>> = {
   version: () => String.raw`\d[\n\w.+-]{2,60}`,
 };
 
-/** They differ each time, so they are shown, and make no new sighting. */
+/** Placeholders whose values differ in every occurrence. They are displayed but not captured, so the occurrences are grouped. */
 const unkept: ReadonlySet<string> = new Set(['remote', 'amount']);
 
 export interface Template {
-  /** In sequence, they match where the template may begin. */
+  /** Regex fragments that, concatenated, match the template's prefix. */
   readonly start: readonly string[];
   readonly firstChar: string;
   matchAt(text: string, offset: number): Match | undefined;
@@ -87,7 +87,7 @@ export interface Match {
 interface Part {
   readonly pattern: string;
   readonly hole?: string;
-  /** Of literal text: the pattern of each character. */
+  /** For literal text, the pattern of each character. */
   readonly chars?: readonly string[];
   show(matched: string): string;
 }
@@ -122,7 +122,10 @@ function unquoted(text: string): string {
   return inQuotes ?? text.replace(/^:(?!:)/, '');
 }
 
-/** A quote is optional, but spaces beside it require it. Otherwise the JSON key `node":` would match the words `node :"a@b"`. */
+/**
+ * Returns the pattern for stray spaces between two tokens. Next to an optional quote they match only if the quote is present; otherwise the
+ * JSON key `node":` would match `node :"a@b"`.
+ */
 function gapBetween(before: string, after: string): string {
   if (/[ …^]/.test(before + after)) return '';
   if (/["']/.test(before)) return `(?:(?<=["'])${straySpaces})?`;
@@ -153,9 +156,9 @@ export function compileTemplate(template: string): Template {
         if (hole !== undefined && !unkept.has(hole)) values[hole] = unquoted(unwrapped(match[index + 1] ?? ''));
       });
       const shown = () => {
-        // What opens the atom or tuple that the template begins with.
+        // Include a preceding `{`, `'` or `:` that opens the template's first atom or tuple.
         const opening = /['{]?:?$/.exec(text.slice(Math.max(0, offset - 2), offset))?.[0] ?? '';
-        // A line break where a space belongs is matched by the part before the space.
+        // A line break in place of a space was consumed by the preceding part, so restore the space.
         const pieces = parts.map(({ show }, index) =>
           show(match[index + 1] || (tokens[index] === ' ' && match[index]?.endsWith('\n') ? ' ' : '')),
         );

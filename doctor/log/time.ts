@@ -2,10 +2,10 @@
 
 const day = 86_400;
 
-/** Not a part of an IPv6 address. */
+/** Matches `HH:MM:SS` with an optional fraction, but not inside an IPv6 address. */
 const clockTime = /(?<![\d:])([01]\d|2[0-3]):([0-5]\d):([0-5]\d)(?:[.,](\d{1,9}))?(?![\d:a-f])/;
 
-/** In seconds since midnight. */
+/** Returns the line's time in seconds since midnight. */
 export function timeOf(line: string): number | undefined {
   const match = clockTime.exec(line.slice(0, 400));
   return match ? Number(match[1]) * 3600 + Number(match[2]) * 60 + Number(`${match[3]}.${match[4] ?? 0}`) : undefined;

@@ -1,4 +1,4 @@
-/** Clocks that differ by more than the measurement can explain. */
+/** Detects clock skew between nodes beyond the measurement error. */
 import type { Cluster } from './cluster';
 import type { ClockSample } from './report';
 import { certain, type Sign } from './sign';
@@ -13,14 +13,14 @@ export interface Skew extends ClockSample {
   readonly clock: 'os' | 'erlang';
 }
 
-/** Only the clocks of one run can be compared. */
+/** Returns the nodes whose clocks deviate from the median. Samples are comparable only within one probe run. */
 export function skewsOf({ reports, member }: Cluster): readonly Skew[] {
   const skews = new Map<string, Skew>();
   for (const clock of ['os', 'erlang'] as const) {
     for (const report of reports) {
       const samples = report.answers.flatMap(({ node, clock: read }) => (read && member(node) ? [{ node, ...read[clock] }] : []));
       samples.sort((a, b) => a.offset - b.offset);
-      // Of two nodes neither is the odd one, and the first by name is the same in every run.
+      // Two nodes have no median. Use the first by name, so that every run picks the same reference.
       const median =
         samples.length === 2 ? samples.find(({ node }) => samples.every((other) => node <= other.node)) : samples[samples.length >> 1];
       if (!median) continue;

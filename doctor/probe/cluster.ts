@@ -10,13 +10,13 @@ export interface Cluster {
   /** The members that answered, each with its last answer. */
   readonly members: readonly Member[];
   readonly member: (name: string) => Member | undefined;
-  /** For each of `names` that was asked: the last value of each part in any run. A node in trouble may answer only some. */
+  /** Each queried node's response, merged from the latest value of each part across runs. A struggling node may return only some parts. */
   readonly answers: readonly Answer[];
   /** For each member whose answer timed out, the runs that waited for it. */
   readonly silent: ReadonlyMap<string, readonly Report[]>;
   /** Connected nodes that are not members. */
   readonly tools: ReadonlySet<string>;
-  /** For a name that discovery dials and no node has: the member that is meant. */
+  /** Maps a name that discovery dials, but that no node has, to the member that it probably refers to. */
   readonly misnamed: ReadonlyMap<string, string>;
 }
 
@@ -26,11 +26,11 @@ export interface Member extends Answer {
   readonly peers: ReadonlySet<string>;
   /** Undefined if discovery was not read. */
   readonly topologies: readonly Topology[] | undefined;
-  /** The names that its discovery gives, which may include its own. */
+  /** The node names that its discovery returns, possibly including its own. */
   readonly dials: ReadonlySet<string>;
 }
 
-/** What a shell or a tool runs, too. */
+/** OTP and Elixir applications that also run on shells and tools, and so do not identify a server. */
 const platformApplications = new Set(
   `asn1 compiler crypto eex elixir ex_unit hex iex inets kernel logger mix observer os_mon public_key runtime_tools sasl ssl stdlib
    syntax_tools tools wx`.split(/\s+/),
@@ -97,13 +97,13 @@ export function clusterOf(reports: readonly Report[]): Cluster {
   };
 }
 
-/** A list that has half of the name of a running node, and not that node, means it, unless either could be paired with another. */
+/** Pairs each dialled but absent name with an unlisted running node of the same host or base name, if the pairing is unambiguous. */
 function misnamedAmong(members: readonly Member[], connected: ReadonlySet<string>): ReadonlyMap<string, string> {
   const meant = new Map<string, string>();
   const hasOwnBase = (node: string) => members.filter((other) => baseOf(other.node) === baseOf(node)).length === 1;
   for (const { node: lister, dials, topologies } of members) {
     const absent = [...dials].filter((name) => !connected.has(name));
-    // A fixed list may leave out the node that has it.
+    // A static host list may omit its own node, whereas a DNS query should return it.
     const listsItself = topologies?.some(({ query }) => query !== undefined);
     const unlisted = members.map(({ node }) => node).filter((node) => !dials.has(node) && (node !== lister || listsItself));
     const fits = (name: string, node: string) =>
@@ -152,17 +152,17 @@ export const raNodesOf = ({ ra = [] }: Answer): readonly string[] => ra.flatMap(
 const replicasOf = (member: Member): readonly string[] =>
   [...(member.mnesia?.members ?? []), ...raNodesOf(member)].filter((node) => node !== member.node);
 
-/** Whether either node says that it is connected to the other. */
+/** Whether either node reports a connection to the other. */
 export const areLinked = (cluster: Cluster, a: string, b: string): boolean =>
   cluster.member(a)?.peers.has(b) === true || cluster.member(b)?.peers.has(a) === true;
 
-/** How many members a node is connected to. A name that discovery dials counts as the node that it means. */
+/** Counts the members that a node is connected to. A name in `misnamed` is first resolved to the actual node. */
 export function linksOf(cluster: Cluster, name: string): number {
   const node = cluster.misnamed.get(name) ?? name;
   return cluster.names.filter((other) => areLinked(cluster, node, other)).length;
 }
 
-/** The sets of members between which there is no path, the largest first. */
+/** Returns the cluster's connected components, largest first. */
 export function sidesOf(cluster: Cluster): readonly (readonly string[])[] {
   const remaining = new Set(cluster.names);
   const sides: string[][] = [];

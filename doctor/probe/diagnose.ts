@@ -1,4 +1,4 @@
-/** The causes that the probe's output shows, and their rank among those of logs. */
+/** Derives causes from the probe's output, and merges them with those from logs. */
 import type { Formation } from '../../core/project/formation/model';
 import { mask } from '../../core/text/mask';
 import type { Likelihood, NodeView, Observation } from '../diagnosis';
@@ -51,7 +51,7 @@ export function diagnoseReports(reports: readonly Report[], formation?: Formatio
   }
   const groups = [...groupBy(signs, ({ cause }) => cause)];
   return {
-    // The order is below that of any log line: the probe shows the present.
+    // A negative order ranks these before equally likely causes from logs, because the probe shows the current state.
     suspects: groups.map(([id, all], index) => suspectOf(id, oddFirst(all, cluster), index - groups.length)),
     unknown: openQuestions(cluster, formation).map(mask),
     nodes: viewsOf(cluster),
@@ -64,7 +64,7 @@ export function diagnoseReports(reports: readonly Report[], formation?: Formatio
   };
 }
 
-/** The first sign gives the node for the confirming command, which should be the one with the fewest connections. */
+/** Sorts clues so that the node with the fewest connections comes first, because the confirming command targets the first one. */
 function oddFirst(signs: readonly Sign[], cluster: Cluster): readonly Sign[] {
   const links = new Map([...groupBy(signs, ({ peer }) => peer).keys()].map((peer) => [peer, linksOf(cluster, peer)]));
   const rank = ({ peer = '' }: Sign) => links.get(peer) ?? cluster.names.length;
@@ -73,7 +73,7 @@ function oddFirst(signs: readonly Sign[], cluster: Cluster): readonly Sign[] {
 
 const mostEvidence = 5;
 
-/** Of each of the probe and the logs, for a cause that both show. */
+/** The evidence limit for the probe and for the logs, each, when both show a cause. */
 const mostOfEach = 3;
 
 const strongest = (all: readonly { readonly likelihood: Likelihood }[]): Likelihood =>
@@ -95,7 +95,7 @@ function suspectOf(id: string, signs: readonly Sign[], order: number): Suspect {
   return { id, likelihood, order, evidence, placeholders };
 }
 
-/** A cause that both show has the evidence of both, and comes before those that only one shows. */
+/** Merges suspects from the probe and the logs. A cause found by both combines their evidence, and ranks higher. */
 export function joinSuspects(probed: readonly Suspect[], logged: readonly Suspect[]): readonly Suspect[] {
   return [...groupBy([...probed, ...logged], ({ id }) => id)].map(([id, same]) => {
     const sorted = [...same].sort(compareSuspects);

@@ -21,7 +21,10 @@ const listeningPort = 'The distribution port';
 
 const isAboutPort = (name: string): boolean => name === listeningPort || /^inet_dist_listen_m(?:in|ax)$/.test(name);
 
-/** A setting is left out if two connected nodes differ in it too, since that shows that it does no harm. `b` is the odd node. */
+/**
+ * Reports the settings in which `a` and the outlier `b` differ. Skips a setting that also differs between two connected nodes, which proves
+ * it harmless.
+ */
 export function differingSettings(a: Member, b: Member, cluster: Cluster): readonly Sign[] {
   const [first, second] = [settingsOf(a), settingsOf(b)];
   if (!first || !second) return [];

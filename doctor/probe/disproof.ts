@@ -1,4 +1,4 @@
-/** The causes from logs and files that the running cluster speaks against. */
+/** Drops or demotes causes from logs and project files that the probe's output contradicts. */
 import { connected } from '../log/context';
 import { wrongCookie } from '../log/known/handshake';
 import type { Log } from '../log/log-line';
@@ -7,7 +7,7 @@ import { areLinked, type Cluster, pairsOf, reaches, reachOf } from './cluster';
 import { absentFrom } from './views';
 import { causesInEpmd, runsWithoutEpmd } from './without-epmd';
 
-/** The probe reports these itself if they hold for the nodes that answered. */
+/** Causes that the probe itself would report for any node that responded. */
 const readFromNodes: ReadonlySet<string> = new Set([
   'tick-times-differ',
   'short-name-dials-long',
@@ -27,10 +27,10 @@ const readFromNodes: ReadonlySet<string> = new Set([
   'peer-not-running',
 ]);
 
-/** A peer whose epmd and port answer has none of these. */
+/** Causes that are ruled out if the peer's epmd and distribution port are reachable. */
 const seenByDialling: ReadonlySet<string> = new Set(['port-blocked', 'peer-not-in-epmd', 'epmd-unreachable', 'host-does-not-resolve']);
 
-/** A complete mesh has none of these. */
+/** Causes that are ruled out if the mesh is complete. */
 const keepNodesApart: ReadonlySet<string> = new Set([
   'cookies-differ',
   'cookie-read-as-flag',
@@ -48,14 +48,14 @@ export function isMnesiaWhole({ members, member }: Cluster): boolean {
   return replicas.length > 1 && replicas.every(isJoined);
 }
 
-/** The probe infers different cookies when nothing else is left. If the logs of all nodes show connections and no rejection, they are only possible. */
+/** Demotes `cookies-differ`, which the probe infers only by elimination, if the logs of all nodes show connections and no rejection. */
 export function withoutUnlogged(probed: readonly Suspect[], log: Log, { names }: Cluster): readonly Suspect[] {
   const sources = new Set(log.all(connected).map(({ source }) => source));
   if (sources.size < names.length - 1 || log.bySource.size < names.length || log.all(wrongCookie).length > 0) return probed;
   return probed.map((suspect) => (suspect.id === 'cookies-differ' ? { ...suspect, likelihood: 'possible' } : suspect));
 }
 
-/** Removes what the probe disproves. What it speaks against on the nodes that it saw, while others are unseen, is only possible. */
+/** Removes the causes that the probe disproves. If it missed some nodes, a cause may be demoted to `possible` instead. */
 export function withoutDisproved(suspects: readonly Suspect[], probed: readonly Suspect[], cluster: Cluster): readonly Suspect[] {
   const { names, members, member } = cluster;
   const hasAll = members.length > 1 && members.length === names.length && absentFrom(cluster).length === 0;
@@ -70,7 +70,7 @@ export function withoutDisproved(suspects: readonly Suspect[], probed: readonly 
     if (likelihood === 'certain') return [suspect];
     if (causesInEpmd.has(id) && runsWithoutEpmd(cluster)) return [];
     const peer = placeholders.PEER;
-    // For an absent node that it has dialled, the probe lists the guesses that are left.
+    // The probe has dialled this absent node, and lists the remaining guesses itself.
     const wasDialled = peer !== undefined && !names.includes(peer) && members.some((other) => reachOf(other, peer));
     if (wasDialled && likelihood === 'possible' && [readFromNodes, seenByDialling, keepNodesApart].some((ids) => ids.has(id))) return [];
     const isSeen = peer === undefined ? hasAll : member(peer) !== undefined && members.length > 1;

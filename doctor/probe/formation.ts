@@ -1,10 +1,10 @@
-/** Where the running nodes differ from what the project's files say. */
+/** Compares the running nodes with the project's deployment files. */
 import type { Deployment, Fact, Formation } from '../../core/project/formation/model';
 import { baseOf } from '../log/node-names';
 import { type Cluster, type Member, usesIpv6 } from './cluster';
 import { groupBy, likely, namesOf, type Sign } from './sign';
 
-/** The deployments that a node may come from. Nothing tells which environment runs, so a difference counts only if all of them have it. */
+/** Returns the deployments that a node may belong to. The actual one is unknown, so a difference counts only if it holds for all. */
 export function deploymentsOf({ distribution }: Member, { deployments }: Formation): readonly Deployment[] {
   if (distribution.release === undefined) return [];
   return deployments.filter(({ release }) => release === undefined || release === distribution.release);
@@ -30,7 +30,7 @@ export function formationSigns(cluster: Cluster, formation: Formation): readonly
   return [...tooFew(cluster, formation), ...settings];
 }
 
-/** The first fact, if files give all of them and `matches` accepts none. */
+/** Returns the first fact's value and location if every fact is known from the files and none satisfies `matches`. */
 function contradicted<Value>(facts: readonly Fact<Value>[], matches: (value: Value) => boolean) {
   const [first] = facts;
   if (first?.kind !== 'known' || !facts.every((fact) => fact.kind === 'known' && !matches(fact.value))) return undefined;
@@ -65,7 +65,7 @@ function differencesOf(member: Member, deployments: readonly Deployment[]): read
       'The port of epmd',
       epmd?.isUsed ? epmd.port : undefined,
       ({ epmdPort }) => epmdPort,
-      // With `-start_epmd false`, something else may have started it.
+      // Even with `-start_epmd false`, epmd may have been started separately.
       (value, port) => value === 'none' || String(value) === port,
     ),
     ...compare(

@@ -2,7 +2,7 @@
 import type { Cluster } from './cluster';
 import { certain, groupBy, namesOf, type Sign } from './sign';
 
-/** Only a node's word about its own processes counts: a name can move between two reads. */
+/** Trusts each node only about its own processes, because a name can move between two reads. */
 export function globalSigns({ members }: Cluster): readonly Sign[] {
   const held = members.flatMap(({ node, global }) =>
     (global?.names ?? []).filter(({ holder }) => holder === node).map((name) => ({ ...name, node })),

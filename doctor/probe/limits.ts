@@ -31,6 +31,9 @@ function signsOf(answer: Answer): readonly Sign[] {
 
 export const limitSigns = ({ answers }: { readonly answers: readonly Answer[] }): readonly Sign[] => answers.flatMap(signsOf);
 
-/** Its failures to reach epmd or a peer then say nothing about them. */
+/**
+ * Whether the node has run out of descriptors, ports or processes. Its failures to reach epmd or a peer are then not evidence against
+ * either.
+ */
 export const cannotOpenSockets = (answer: Answer): boolean =>
   signsOf(answer).some(({ cause, likelihood }) => likelihood === 'certain' && cause !== 'atom-table-full');

@@ -26,7 +26,7 @@ const notDistributed = ({ reports }: Cluster): readonly Sign[] =>
     ? [certain('node-not-distributed', `The probe ran on ${unnamed}. If it was run with eval, which starts a new VM, use rpc instead.`)]
     : [];
 
-/** Two VMs that ran at the same time, as opposed to one node before and after a restart. */
+/** Detects two VMs with the same name and overlapping lifetimes, as opposed to one node before and after a restart. */
 function sameName({ reports, member }: Cluster): readonly Sign[] {
   const lives = reports.flatMap(({ time, answers }) =>
     answers.flatMap(({ node, distribution, clock }) =>
@@ -89,7 +89,7 @@ function partitioned(cluster: Cluster): readonly Sign[] {
 const describeSide = (side: readonly string[]): string =>
   side.length === 1 ? `${side[0]} is connected to no other node.` : `${listOf(side)} are connected only among themselves.`;
 
-/** A partial mesh is intended where no node connects all, unless discovery lists the peer. */
+/** Whether two nodes should be connected: discovery lists one for the other, or neither is hidden and some node has `connect_all` on. */
 function expectsLink(cluster: Cluster, first: string, second: string): boolean {
   const ends = [cluster.member(first), cluster.member(second)];
   if (ends[0]?.dials.has(second) || ends[1]?.dials.has(first)) return true;
@@ -105,8 +105,8 @@ function oneSided({ members }: Cluster): readonly Sign[] {
 }
 
 /**
- * Mnesia remembers a node until it is removed from the schema. Where discovery says which nodes there are, one that only Mnesia lists is a
- * former member.
+ * Returns the nodes that are only in the Mnesia schema, which keeps a node until it is removed explicitly. They count as former members,
+ * provided that discovery lists the current ones.
  */
 export function formerMnesiaNodes({ members, names }: Cluster): ReadonlySet<string> {
   const discovered = new Set(members.flatMap(({ dials }) => [...dials]));

@@ -1,4 +1,4 @@
-/** Mnesia that is split, stopped, never joined, or without a table. */
+/** Detects Mnesia faults: a partition, a stopped node, separately created schemas, or an unreadable table. */
 import { areLinked, type Cluster, type Member, pairsOf, runSameApplication } from './cluster';
 import type { Mnesia } from './report';
 import { certain, likely, listOf, namesOf, type Sign } from './sign';

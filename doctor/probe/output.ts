@@ -3,20 +3,20 @@
 import { parseReport } from './parse-report';
 import type { Report } from './report';
 
-/** The input has output of the probe that cannot be used. The message says why and what to do. */
+/** Thrown if the input contains unusable probe output. The message explains why, and what to do. */
 export class ProbeOutputError extends Error {}
 
 export interface ProbeReader {
   /** Takes chunks of any size. */
   readonly push: (chunk: string) => void;
-  /** One for each run of the probe, in the order of the input. Throws a `ProbeOutputError`. */
+  /** Returns one report per probe run, in input order. Throws a `ProbeOutputError` if the output is unusable. */
   readonly reports: () => readonly Report[];
 }
 
 const formatVersion = '1';
 const marker = 'netsplit-probe v';
 
-/** No line of the probe is longer, and of a longer line only the end is kept. */
+/** An upper bound for a line of probe output. Longer lines are truncated from the start. */
 const longestLine = 1_000_000;
 
 /** After the marker: format version, run, number of the line and number of lines. A JSON object follows. */

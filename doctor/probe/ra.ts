@@ -12,7 +12,7 @@ const idOf = ({ name, node }: RaMember): string => `${name} ${node}`;
 
 export const raSigns = (cluster: Cluster): readonly Sign[] => groupsOf(cluster).flatMap((servers) => signsOf(servers, cluster));
 
-/** Servers belong together if one lists the other or they have the same name, as when each formed a cluster of its own. */
+/** Groups servers into `:ra` clusters by their member lists and by name, so that same-named servers that formed separately are compared. */
 function groupsOf({ members }: Cluster): readonly (readonly Server[])[] {
   const servers = members.flatMap(({ node, ra = [] }) => ra.map((server) => ({ ...server, node })));
   const parents = new Map<string, string>();

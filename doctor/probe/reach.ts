@@ -27,7 +27,7 @@ export function describeReach({ node, epmd }: Member, { peer, failed, port, reas
 function signsOf(member: Member, reach: Reach, cluster: Cluster): readonly Sign[] {
   const { peer: name, failed } = reach;
   const peer = cluster.member(name);
-  // Another family is a cause of its own, and a hidden node may not listen on purpose.
+  // An IPv4/IPv6 mismatch is reported as its own cause, and a hidden node may deliberately not listen.
   if (!failed || (peer && (usesIpv6(peer) !== usesIpv6(member) || peer.distribution.isHidden))) return [];
   if (reach.reason === 'timeout' && saturated(member, cluster).length > 0) return [];
   const mismatch = peer && failed !== 'dns' ? wrongPort(member, peer) : [];
@@ -36,7 +36,7 @@ function signsOf(member: Member, reach: Reach, cluster: Cluster): readonly Sign[
   const oneWay = back && !back.failed ? ' The other direction works.' : '';
   const linked = areLinked(cluster, member.node, name) ? ' They are connected now, but this node cannot restore the link.' : '';
   const text = describeReach(member, reach) + oneWay + linked;
-  // The node that was asked may be the one that is slow.
+  // A timeout is weaker evidence: the probed node itself may be the slow one.
   const sign = reach.reason === 'timeout' && (failed === 'dns' || cluster.silent.size > 0) ? likely : certain;
   if (failed === 'dns') return [sign('host-does-not-resolve', text, name)];
   if (failed === 'port' || member.epmd?.dials !== undefined) {

@@ -1,11 +1,11 @@
-/** Why two nodes are not connected, as far as their settings and their discovery tell. */
+/** Explains why two nodes are not connected, from their settings and discovery results. */
 import { baseOf, hostOf, isAddress, isIpv6, isLoopback, isShell } from '../log/node-names';
 import { type Cluster, listensElsewhere, type Member, reaches, reachOf, runSameApplication, usesIpv6 } from './cluster';
 import { differingSettings, wrongPort } from './differences';
 import { describeReach } from './reach';
 import { certain, likely, listOf, possible, type Sign } from './sign';
 
-/** Both nodes answered. `b` is the odd one, at which commands aim. */
+/** Explains a missing link between two probed nodes. `b` is the outlier, which the confirming commands target. */
 export function whyApart(a: Member, b: Member, cluster: Cluster): readonly Sign[] {
   const obstacles = [
     ...mismatches(a, b),
@@ -26,7 +26,7 @@ export function whyApart(a: Member, b: Member, cluster: Cluster): readonly Sign[
   const ports = arePortsOpen ? ' and an open port' : '';
   const text = `${a.node} and ${b.node} have compatible names and protocols${ports}, and are not connected.`;
   const usesTls = a.distribution.protocol.endsWith('_tls');
-  // Only the handshake is left.
+  // If the ports are open and discovery dials, only the handshake can be failing.
   const cookies = arePortsOpen && undialled.length === 0 && !usesTls ? likely : possible;
   return [
     ...differences,
@@ -37,7 +37,7 @@ export function whyApart(a: Member, b: Member, cluster: Cluster): readonly Sign[
   ];
 }
 
-/** `name` is connected to another node, and was not probed. */
+/** Explains a missing link to `name`, which is connected to another node but was not probed. */
 export function whyUnlinked(member: Member, name: string, cluster: Cluster): readonly Sign[] {
   const obstacles = obstaclesTo(member, name, cluster);
   const text = `${name} runs, and ${member.node} is not connected to it.`;
@@ -45,7 +45,7 @@ export function whyUnlinked(member: Member, name: string, cluster: Cluster): rea
   return obstacles.length > 0 ? obstacles : guesses.map((cause) => possible(cause, text, name));
 }
 
-/** `member` expects `name`, to which no node is connected. */
+/** Explains why no node is connected to `name`, although `member` expects it. */
 export function whyAbsent(member: Member, name: string, cluster: Cluster): readonly Sign[] {
   const obstacles = [...obstaclesTo(member, name, cluster), ...misnamed(member, name, cluster)];
   if (obstacles.some(({ likelihood }) => likelihood === 'certain')) return obstacles;
@@ -54,7 +54,7 @@ export function whyAbsent(member: Member, name: string, cluster: Cluster): reado
   return isRunning && obstacles.every(({ likelihood }) => likelihood === 'possible') ? [...neverRetries([member]), ...signs] : signs;
 }
 
-/** `member` dials `name`, and means the running `node`. */
+/** Reports that `member` dials `name`, while the intended node runs as `node`. */
 export function whyMisnamed(member: Member, name: string, node: string, cluster: Cluster): readonly Sign[] {
   const cause = hostOf(name) === hostOf(node) ? 'base-name-differs' : 'host-part-differs';
   const isCertain = misnamed(member, name, cluster).some((sign) => sign.cause === cause && sign.likelihood === 'certain');
@@ -62,7 +62,7 @@ export function whyMisnamed(member: Member, name: string, node: string, cluster:
   return member.node === node ? [sign] : [...obstaclesTo(member, name, cluster), sign];
 }
 
-/** The only node that is known. */
+/** Explains why `member` is the only known node. */
 export function whyAlone(member: Member): readonly Sign[] {
   if ([...member.dials].some((name) => name !== member.node)) return [];
   return [...idleDiscovery(member), ...noAutoConnect(member)];
@@ -89,7 +89,7 @@ function mismatches(a: Member, b: Member): readonly Sign[] {
   return signs;
 }
 
-/** What keeps `member` from dialling `name`, or from accepting it. */
+/** Returns the settings that prevent a member from dialling `name` or accepting its connection. */
 function obstaclesTo({ node, distribution }: Member, name: string, { reports, member }: Cluster): readonly Sign[] {
   const host = hostOf(name);
   if (!host) return [certain('name-without-host', `${node} dials ${name}.`, name)];
@@ -97,7 +97,7 @@ function obstaclesTo({ node, distribution }: Member, name: string, { reports, me
   if (distribution.longNames === false && host.includes('.')) {
     signs.push(certain('short-name-dials-long', `${node} has a short name, so it cannot connect to ${name}.`, name));
   }
-  // Against a node that is known to have a short name, the fault is on that side.
+  // If the peer is known to use short names, the mismatch is reported for the peer instead.
   if (distribution.longNames && !host.includes('.') && !isIpv6(host) && member(name)?.distribution.longNames !== false) {
     signs.push(certain('long-name-dials-short', `${node} has a long name, so it cannot connect to ${name}.`, name));
   }
@@ -124,11 +124,11 @@ function wrongInterface(member: Member): readonly Sign[] {
   return listensElsewhere(member) ? [likely('listens-on-other-address', `${node} listens only on ${distribution.listensOn}.`, node)] : [];
 }
 
-/** `name` does not exist, and a node that discovery leaves out has half of that name. */
+/** Looks for a running node that discovery omits and that shares the host or base name of the absent `name`. */
 function misnamed(member: Member, name: string, { members }: Cluster): readonly Sign[] {
   if (!member.dials.has(name)) return [];
   const isFromDns = member.topologies?.some(({ query, nodes }) => query !== undefined && nodes?.includes(name));
-  // A fixed list may leave out the node that has it, but not the others.
+  // A static host list may omit its own node, so check only the other nodes' lists.
   const listers = (node: string) => (isFromDns ? [member] : members.filter((other) => other.node !== node));
   return members.flatMap((running) => {
     const { node } = running;
@@ -145,7 +145,7 @@ function misnamed(member: Member, name: string, { members }: Cluster): readonly 
   });
 }
 
-/** What `member` found at the host of the absent `name`; undefined if it did not try. */
+/** Infers causes from `member`'s attempt to dial the absent `name`. Returns undefined if it made none. */
 function byDialling(member: Member, name: string, cluster: Cluster): readonly Sign[] | undefined {
   const reach = reachOf(member, name);
   if (!reach) return undefined;
@@ -178,7 +178,7 @@ function byDialling(member: Member, name: string, cluster: Cluster): readonly Si
   }
 }
 
-/** A node on the same host asks the same epmd, which tells whether `name` runs. */
+/** Infers whether `name` runs from the epmd listing of another node on the same host. */
 function byEpmd(name: string, cluster: Cluster): readonly Sign[] {
   const { members } = cluster;
   const host = hostOf(name);
@@ -222,7 +222,7 @@ function whyNotDialled(a: Member, b: Member, { members }: Cluster): readonly Sig
   const signs = [
     ...[a, b].flatMap(suspendedDiscovery),
     ...unmeshed.map(({ node }) => likely('connect-all-off', `${node} does not connect to the peers of its peers.`, node)),
-    // Discovery connects explicitly, which this setting allows.
+    // Discovery connects explicitly, so `dist_auto_connect` does not affect it.
     ...(keepsDialling(a, b) || keepsDialling(b, a) ? [] : [a, b].flatMap(noAutoConnect)),
   ];
   if (a.dials.has(b.node) || b.dials.has(a.node)) return [...signs, ...neverRetries([a, b])];
@@ -256,7 +256,7 @@ function neverRetries(members: readonly Member[]): readonly Sign[] {
     .map(({ node }) => likely('strategy-connects-once', `The topology of ${node} has no timeout, so it dialled its hosts only at boot.`));
 }
 
-/** Discovery that gives this node nobody to dial. */
+/** Detects discovery that is off, stuck, or finds no peers. */
 function idleDiscovery({ node, topologies, discovery, applications, peers, unread }: Member): readonly Sign[] {
   if (!topologies) {
     const isStuck = unread.length === 1 && unread[0]?.timedOut;

@@ -1,23 +1,23 @@
-/** What one run of `probe.exs` says. A part that is absent or has another shape is undefined. Types only. */
+/** Types for the parsed output of one `probe.exs` run. A missing or malformed part is undefined. */
 
 export interface Report {
   /** The node that ran the probe. */
   readonly node: string;
   /** Unix time in seconds, by that node's clock. */
   readonly time: number;
-  /** How long it waited for each node, in milliseconds. */
+  /** The probe's timeout for each node, in milliseconds. */
   readonly timeout: number;
-  /** The nodes for which it has a cookie other than its own. */
+  /** The peers for which the probing node has set a different cookie. */
   readonly otherCookieFor: readonly string[];
-  /** Itself and each node that it is connected to. */
+  /** The responses of the probing node and of each node connected to it. */
   readonly answers: readonly Answer[];
 }
 
 export interface Answer {
   readonly node: string;
-  /** The parts that were asked for and not read. */
+  /** The requested parts that failed or timed out. */
   readonly unread: readonly { readonly part: string; readonly timedOut: boolean }[];
-  /** It refused to spawn the process for a call. */
+  /** Whether the node could not spawn a process for a probe call. */
   readonly isAtProcessLimit: boolean;
   readonly distribution?: Distribution;
   readonly epmd?: Epmd;
@@ -25,18 +25,18 @@ export interface Answer {
   readonly settings?: ReadonlyMap<string, string>;
   /** Counts and limits by their keys in `:erlang.system_info/1`, `max_fds`, and on Linux `fd_count`. */
   readonly limits?: ReadonlyMap<string, number>;
-  /** Samples within one second. */
+  /** Several samples, taken within one second. */
   readonly load?: readonly Load[];
   /** Samples within one second, of the registered processes that are suspended or have messages waiting. */
   readonly processes?: readonly (readonly ProcessState[])[];
   /** Versions of the running applications. */
   readonly applications?: ReadonlyMap<string, string>;
-  /** Against the node that ran the probe. */
+  /** Clock offsets relative to the node that ran the probe. */
   readonly clock?: Readonly<Record<'os' | 'erlang', ClockSample>>;
   readonly global?: { readonly count: number; readonly names: readonly GlobalName[] };
   readonly mnesia?: Mnesia;
   readonly ra?: readonly RaServer[];
-  /** Without `complete`, only processes with a name were searched. */
+  /** If `complete` is false, the probe searched only registered processes for discovery strategies. */
   readonly discovery?: { readonly complete: boolean; readonly topologies: readonly Topology[] };
   readonly reach?: readonly Reach[];
 }
@@ -45,7 +45,7 @@ export interface Load {
   /** Processes and ports that wait for a scheduler. */
   readonly runQueue: number;
   readonly schedulers: number;
-  /** By peer: the `bytes` that the socket has not taken yet, if any, and how many it has taken in all. */
+  /** By peer: `bytes` is the backlog waiting for the socket, and `sent` the total sent so far. */
   readonly unsent: ReadonlyMap<string, { readonly bytes: number; readonly sent: number }>;
   /** The lock that `:global` takes to register a name or to sync with a node. `id` differs each time that it is taken. */
   readonly lock: { readonly holder: string; readonly id: number } | undefined;
@@ -59,14 +59,14 @@ export interface ProcessState {
   readonly queue: number;
 }
 
-/** How far the node gets when it dials a peer, short of the handshake. */
+/** The result of dialling a peer, stopping before the handshake. */
 export interface Reach {
   readonly peer: string;
   /** The step that failed: resolving the host, asking its epmd, finding the name there, or connecting to its port. */
   readonly failed: 'dns' | 'epmd' | 'name' | 'port' | undefined;
   readonly reason: string | undefined;
   readonly port: number | undefined;
-  /** What epmd lists, if the name is not among it. */
+  /** The names and ports in the peer's epmd. Filled only if the peer's own name is missing there. */
   readonly names: ReadonlyMap<string, number>;
 }
 
@@ -76,15 +76,15 @@ export interface Distribution {
   readonly isHidden: boolean;
   readonly isShell: boolean;
   readonly longNames: boolean | undefined;
-  /** As in `-proto_dist`. */
+  /** The value of `-proto_dist`, such as `inet_tcp`. */
   readonly protocol: string;
-  /** The only address that it listens on. */
+  /** The interface address that the node listens on, if configured. */
   readonly listensOn: string | undefined;
   /** The list of `:net_kernel.allow/1`; empty if all nodes are allowed. */
   readonly allowed: readonly string[];
   readonly tickTime: number | undefined;
   readonly preventsOverlap: boolean;
-  /** Without `connect_all`, or with global groups, a full mesh is not intended. */
+  /** False if `connect_all` is off or global groups are used, so that no full mesh is expected. */
   readonly connectsAll: boolean;
   /** `dist_auto_connect`, if it is set. */
   readonly autoConnect: string | undefined;
@@ -114,7 +114,7 @@ export interface ClockSample {
 }
 
 export interface GlobalName {
-  /** Without its strings. */
+  /** The registered name, with any strings in it redacted. */
   readonly name: string;
   readonly hash: number;
   readonly holder: string;
@@ -147,10 +147,10 @@ export interface Topology {
   readonly strategy: string;
   /** The DNS name that it looks up. */
   readonly query: string | undefined;
-  /** What it dials; undefined for a strategy whose answer the probe cannot get. */
+  /** The nodes that the strategy dials. Undefined if the probe cannot query this strategy. */
   readonly nodes: readonly string[] | undefined;
   /** Whether it dials again after a failure. */
   readonly retries: boolean;
-  /** By `:sys.suspend/1`. */
+  /** Whether the strategy's process was suspended with `:sys.suspend/1`. */
   readonly isSuspended: boolean;
 }

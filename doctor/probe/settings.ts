@@ -1,4 +1,4 @@
-/** What must be equal on all nodes and is not, and what keeps a connected node from accepting the next connection. */
+/** Detects settings and versions that differ between nodes, and nodes that can no longer accept new connections. */
 import { baseOf } from '../log/node-names';
 import { type Cluster, type Member, runSameApplication } from './cluster';
 import { certain, groupBy, likely, listOf, namesOf, type Sign } from './sign';
@@ -14,7 +14,7 @@ export function settingSigns({ members }: Cluster): readonly Sign[] {
   ];
 }
 
-/** Discovery may connect such a node to all others, and it still shares no `:global` name. */
+/** Detects `connect_all` being off on only some nodes. They share no `:global` names, even if discovery connects them to all others. */
 function unmeshed(instances: readonly Member[]): readonly Sign[] {
   const off = instances.filter(({ distribution }) => !distribution.connectsAll);
   if (off.length === 0 || off.length === instances.length) return [];
@@ -34,13 +34,13 @@ function instancesOfOneApplication(members: readonly Member[]): readonly (readon
 function versions(instances: readonly Member[]): readonly Sign[] {
   const otp = differences(instances, 'OTP', ({ distribution }) => distribution.otp);
   const names = new Set(instances.flatMap(({ applications }) => [...(applications?.keys() ?? [])]));
-  // These two say most, and only the first few differences are shown.
+  // Put the release and Elixir first: they are the most informative, and only the first few differences are shown.
   const ordered = new Set([instances[0]?.distribution.release ?? 'elixir', 'elixir', ...names]);
   const others = [...ordered].flatMap((name) => differences(instances, name, ({ applications }) => applications?.get(name)));
   return [...otp, ...others].map((text) => certain('versions-differ', text));
 }
 
-/** Other applications may be started on demand, but not the one that the release is named after. */
+/** Detects nodes on which the release's main application is not running. Other applications may be started on demand. */
 function stopped(instances: readonly Member[]): readonly Sign[] {
   const release = instances[0]?.distribution.release;
   if (release === undefined) return [];

@@ -1,4 +1,4 @@
-/** A sign: one thing in the probe's output that points to a cause of the catalogue. */
+/** Clues: observations in the probe's output that each point to a cause in the catalogue. */
 
 import { enumerated } from '../../core/text/words';
 import type { Likelihood, Observation } from '../diagnosis';
@@ -10,11 +10,11 @@ export interface Sign {
   readonly text: string;
   /** The node that the confirming command should ask about. */
   readonly peer?: string;
-  /** The `:ra` server that it should ask. */
+  /** The `:ra` server that the confirming command should query. */
   readonly server?: string;
-  /** The kernel setting or flag that it should read. */
+  /** The kernel setting or flag that the confirming command should read. */
   readonly setting?: string;
-  /** The registered process that it should inspect, as Elixir writes its name. */
+  /** The registered process that the confirming command should inspect, in Elixir notation. */
   readonly process?: string;
   readonly place?: NonNullable<Observation['place']>;
 }
@@ -29,7 +29,7 @@ export const possible = sign('possible');
 
 const mostListed = 6;
 
-/** "a, b and c". The end of a long list is a count. */
+/** Joins items as "a, b and c", shortening a long list with "and N more". */
 export function listOf(items: Iterable<string>): string {
   const all = [...items];
   const shown = all.length > mostListed ? [...all.slice(0, mostListed - 1), `${all.length - mostListed + 1} more`] : all;

@@ -1,4 +1,4 @@
-/** What stays blocked or backed up in every sample: processes, schedulers, links, and the lock of `:global`. */
+/** Detects processes, schedulers, links and the `:global` lock that are blocked or backlogged in every sample. */
 import type { Cluster } from './cluster';
 import type { Answer, ProcessState } from './report';
 import { certain, likely, type Sign } from './sign';
@@ -13,12 +13,12 @@ export const stallSigns = (cluster: Cluster): readonly Sign[] => [
 
 const samples = 3;
 
-/** These answer at once on a healthy node. Others, such as `:user` or those of Mnesia, leave messages waiting by design. */
+/** Servers that respond immediately on a healthy node. Others, such as `:user` or Mnesia's, leave messages queued by design. */
 const kernelServers: ReadonlySet<string> = new Set([':net_kernel', ':global_name_server', ':auth', ':application_controller', ':inet_db']);
 
 const longMailbox = 10_000;
 
-/** A sender is also suspended while its link or port is busy. */
+/** Whether a process was suspended explicitly. The status alone is not enough: a sender is also suspended by a busy link or port. */
 const isSuspended = ({ status, at }: ProcessState): boolean =>
   at.startsWith(':sys.suspend_loop/') || (status === 'suspended' && /^:gen_(?:server|statem|event)\.(?:loop|fetch_msg)/.test(at));
 
@@ -39,7 +39,7 @@ function stuckProcesses({ node, processes = [] }: Answer): readonly Sign[] {
   });
 }
 
-/** For each scheduler, and for each node, since the probe runs a dozen processes for each. */
+/** The run queue length allowed per scheduler and per node. Nodes count because the probe itself runs a dozen processes for each. */
 const longRunQueue = 25;
 
 export function saturated({ node, load = [], unread, distribution }: Answer, { names }: Cluster): readonly Sign[] {
@@ -48,7 +48,7 @@ export function saturated({ node, load = [], unread, distribution }: Answer, { n
   const queue = `${last.runQueue} processes waiting for ${last.schedulers} ${last.schedulers === 1 ? 'scheduler' : 'schedulers'}`;
   if (load.every(({ runQueue, schedulers }) => runQueue >= longRunQueue * (schedulers + names.length)))
     return [likely('schedulers-saturated', `${node} has ${queue}.`, node)];
-  // The clock needs no server, so only a scheduler can be missing.
+  // Reading the clock involves no server process, so a timeout means that no scheduler was free.
   const isStarved = !distribution && unread.some(({ part, timedOut }) => part === 'clock' && timedOut);
   return isStarved ? [likely('schedulers-saturated', `${node} answers only calls of the highest priority, and has ${queue}.`, node)] : [];
 }

@@ -1,4 +1,4 @@
-/** Who sees whom, and what the probe's output leaves open. */
+/** Lists each node's connections, and the questions that the probe's output leaves open. */
 import type { Formation } from '../../core/project/formation/model';
 import type { NodeView } from '../diagnosis';
 import { describeOffset, skewsOf } from './clocks';

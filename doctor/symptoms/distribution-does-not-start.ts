@@ -6,11 +6,11 @@ import type { Symptom } from '../symptom';
 import { symptomOf } from '../symptom-page';
 import page from './distribution-does-not-start.md';
 
-/** Old releases print the format and its arguments at boot. */
+/** Builds the templates of a listen error. Old releases print the raw format string and its arguments at boot. */
 const listenError = (...reasons: readonly string[]) =>
   reasons.flatMap((reason) => [`register/listen error: :${reason}`, `register/listen error: ~<word>~n", [<resource>, ${reason}]`]);
 
-/** The report that follows the error has the name, unless the log ends before it. */
+/** Narrows down the cause from the rejected name in the report after the error. Returns `otherwise` if the log lacks that report. */
 function causesOfName(seen: Sighting, log: Log, otherwise: readonly Suspicion[]): readonly Suspicion[] {
   const report = beside(seen, rejectedName, log, 0, 60);
   const name = report?.values.name;

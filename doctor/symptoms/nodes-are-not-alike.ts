@@ -8,7 +8,7 @@ import page from './nodes-are-not-alike.md';
 const unmatched: KnownLine = {
   origin: 'Elixir: Logger.Translator; OTP: gen_server.erl; syn: syn_registry.erl',
   causes: ['message-of-other-version', 'cluster-message-unhandled'],
-  // Each shows that the message came from another node.
+  // Each form proves that the message came from another node.
   forms: [
     'no function clause matching in <module>.handle_call/3…Last message (from <remote>)',
     '.handle_call(…, {<remote>,',
@@ -22,7 +22,7 @@ const unmatched: KnownLine = {
   ],
 };
 
-/** A cast or a plain message does not show its sender. It is a sign only if two versions of the module fail. */
+/** A cast or plain message does not reveal its sender, so this counts only if two versions of the module fail. */
 const unmatchedInVersion: KnownLine = {
   origin: 'Elixir: FunctionClauseError, Exception.format_stacktrace/1',
   causes: unmatched.causes,

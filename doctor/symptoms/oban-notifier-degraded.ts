@@ -15,7 +15,7 @@ const isolated: KnownLine = {
   },
 };
 
-/** Every node is solitary until it has met another. */
+/** `:solitary` is normal until a node has connected to another. */
 const solitary: KnownLine = {
   origin: 'Oban: telemetry.ex',
   causes: ['oban-notifier-without-cluster'],

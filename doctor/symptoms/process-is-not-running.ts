@@ -7,7 +7,7 @@ import page from './process-is-not-running.md';
 
 const causes = ['children-in-wrong-order', 'application-not-started', 'process-not-in-tree'] as const;
 
-/** The text is the same in each case: only the stack trace and the lines before it tell them apart. */
+/** All these causes log the same error, so distinguish them by the stack trace and the preceding lines. */
 function suggests(seen: Sighting, log: Log): readonly Suspicion[] {
   const caller = beside(seen, remoteCaller, log, 2, 12);
   if (caller) return before(causes, possible('peer-not-ready', caller), possible('peer-has-other-role', caller));
@@ -55,7 +55,7 @@ export const processIsNotRunning: Symptom = symptomOf(page, [
       'noproc, {:gen_server, :call, [<module>,',
       'noproc, {GenServer, :call, [<module>,',
     ],
-    // Without one of these signs it is an ordinary error of the application.
+    // Without a library stack frame or another supporting line, this is an ordinary application error.
     suggests: (seen, log) =>
       seen.values.module !== 'pg' &&
       !seen.text.includes('ProcessesSupervisor, :normal') &&

@@ -5,7 +5,7 @@ import type { Symptom } from '../symptom';
 import { symptomOf } from '../symptom-page';
 import page from './remote-call-fails.md';
 
-/** The exit of a call to one of `targets`, as Elixir words it and as a term. */
+/** Builds the templates for a failed call to each target, both as Elixir's exit message and as a raw term. */
 const failedCall = (reason: 'noproc' | 'timeout', ...targets: readonly string[]): readonly string[] =>
   targets.flatMap((target) => [
     ...['GenServer.call', 'GenServer.stop', 'gen_server.call', 'gen_statem.call'].map(

@@ -13,7 +13,7 @@ import sums from './sums.ex';
 import sumsMigration from './sums_migration.exs';
 import writer from './writer.ex';
 
-/** A buffer in memory, with the module that writes it. */
+/** Builds a recipe for an in-memory buffer, plus the module that flushes it to Postgres. */
 function buffered(template: string, migration: string, what: string): Recipe {
   const { pieces, needs } = inPostgres(template, migration, what);
   return {

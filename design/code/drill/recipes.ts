@@ -1,16 +1,16 @@
-/** What the recipes with a drill file share. */
+/** Helpers for recipes that include a drill file. */
 
 import { drillVariable } from '../names';
 import type { Piece, Recipe } from '../recipe';
 
 export const drillPath = 'test/netsplit/thing.drill.exs';
 
-/** For `config`: the nodes of the drill, in `settings`. */
+/** An Elixir expression for the list of the drill's nodes, for use in the `settings` of `withDrill`. */
 export const drillNodes = 'Enum.map(String.split(nodes, ","), &String.to_atom/1)';
 
 /**
- * The recipe with its drill file. Add one only after it has passed on the generated code. `settings` are the `config` calls that replace those
- * of the Mix environment in a drill.
+ * Adds a drill file to a recipe. Use it only for a drill that has passed on the generated code. `settings` are `config` calls that override
+ * those of the Mix environment during a drill.
  */
 export function withDrill(recipe: Recipe, template: string, settings?: string): Recipe {
   const drill: Piece = [drillPath, template, 'Checks its guarantee on real nodes that are cut off and stopped.'];

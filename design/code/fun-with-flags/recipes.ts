@@ -25,10 +25,10 @@ config :fun_with_flags, :cache, enabled: false
   'No cache in tests.',
 ];
 
-/** FunWithFlags works without any setting, so listing it is enough to be using it. */
+/** Skips the setup if the project already uses FunWithFlags. The library works without configuration, so a dependency counts as use. */
 function unlessInUse(recipe: Recipe, target: Target): Recipe {
   const { listed, configured, migrations, hasOwnMigration } = signsOf('fun_with_flags', flagsMigration, target);
-  // An earlier run may have created a file of settings and left out the edits.
+  // Ignore config that this recipe wrote: an earlier run may have created a config file without editing the existing files.
   const isOwn = (path: string) =>
     recipe.pieces.some(([, template]) => target.draft.read(path)?.includes(target.write(template.replace('import Config', '')).trim()));
   const [sign] = [...listed, ...configured.filter((path) => !isOwn(path)), ...migrations];

@@ -21,8 +21,8 @@ const onRing: Recipe = {
   needs: [],
 };
 
-export /** The same processes, running without callers. */
-function kept({ pieces, children = [], notes = [], ...rest }: Recipe): Recipe {
+/** Adds a keeper, which starts the recipe's processes even if nobody calls them. */
+export function kept({ pieces, children = [], notes = [], ...rest }: Recipe): Recipe {
   return {
     pieces: [...pieces, ['lib/my_app/thing/keeper.ex', keeper, 'Starts missing processes.']],
     children: [...children, '{MyApp.Thing.Keeper, fn -> [] end}'],

@@ -3,7 +3,7 @@
 import type { Recipe, Recipes, Target } from '../recipe';
 import libcluster from './dns_poll.exs';
 
-/** Topologies in the configuration would be ignored by a `Cluster.Supervisor` that has its own. */
+/** Skips the setup if the project already starts `Cluster.Supervisor` with its own topologies, as it would ignore configured ones. */
 function unlessClustered(recipe: Recipe, { starts, settings, draft }: Target): Recipe {
   if (starts('DNSCluster'))
     draft.notes.push('The project also starts `DNSCluster`. Use one of the two: leave the query of the other unset.');

@@ -6,22 +6,25 @@ import { closing, keywordIn, masked, slice, split, statementFrom, withoutAliases
 import type { Reading } from '../types';
 
 export interface Instance {
-  /** `Oban` unless it has another; undefined where it is computed or out of sight. */
+  /** The instance's name, `Oban` by default. Undefined if it is computed or its options were not found. */
   readonly name: string | undefined;
-  /** Its name is a module with `use Oban`. */
+  /** Whether the name is a module with `use Oban`. */
   readonly isFacade: boolean;
-  /** It was found in the supervision tree. */
+  /** Whether the instance was found in the supervision tree. */
   readonly isStarted: boolean;
-  /** Where the configuration has its options. */
+  /** The `config :app, Key` entry that holds its options. */
   readonly config?: { readonly app: string; readonly key: string };
-  /** The code that gives it options besides those. */
+  /** Source of the options that are passed in code instead of the configuration. */
   readonly inline: string;
 }
 
 const literal = String.raw`(?::\w+|[A-Z][\w.]*)`;
 const environment = new RegExp(String.raw`(?:_env!?\(\s*:(\w+),|:(\w+)\s*\|>\s*Application\.\w+_env!?\()\s*(${literal})`, 'g');
 
-/** The files that may hold a facade or start Oban: those of the modules that these texts name, and those named after Oban or jobs. */
+/**
+ * Reads the files that define an Oban facade or start Oban. Searches the modules mentioned in `texts`, and the files with `oban` or `job`
+ * in their names.
+ */
 export async function obanFiles(app: string, texts: readonly string[], { read, list }: Omit<Reading, 'now'>): Promise<Map<string, string>> {
   const modules = texts.flatMap((text) => codeOf(text).match(/[A-Z]\w*(?:\.[A-Z]\w*)+/g) ?? []);
   const named = (await list(`lib/${app}`)).filter((name) => /(?:oban|job).*\.ex$/.test(name)).map((name) => `lib/${app}/${name}`);
@@ -33,7 +36,7 @@ export async function obanFiles(app: string, texts: readonly string[], { read, l
   return found;
 }
 
-/** Those that are started come first, and among them the one with the default name. */
+/** Returns the project's Oban instances: started ones first, and within each group the one with the default name first. */
 export function instancesOf(target: Target): readonly Instance[] {
   const { project, app, draft, starts } = target;
   const sources = [...project.files.keys()].filter((path) => path.endsWith('.ex')).map((path) => codeOf(draft.read(path) ?? ''));
@@ -49,7 +52,7 @@ export function instancesOf(target: Target): readonly Instance[] {
   return all.sort((one, other) => rank(one) - rank(other));
 }
 
-/** Outside tests. */
+/** Returns the settings for a config key, excluding test-only ones. */
 export function settingsOf(config: Instance['config'], { settings }: Target): readonly Setting[] {
   return config ? settings.find(config.app, config.key).filter(({ inTest }) => !inTest) : [];
 }
@@ -66,7 +69,7 @@ function plainInstance(inline: string, isStarted: boolean, target: Target): Inst
     key: key.replace(':', ''),
   }));
   const isWrittenOut = /^\[?\s*\w+:\s/m.test(inline) && /\brepo:/.test(inline);
-  // Options that come from a function out of sight are most likely those of the usual key.
+  // If the options come from a function that was not read, assume the conventional `config :app, Oban`.
   const candidates = read.length > 0 || isWrittenOut ? read : [{ app: target.app, key: 'Oban' }];
   const config = candidates.find((one) => (one.key === 'Oban' ? settingsOf(one, target) : valuesOf(one, 'repo')).length > 0);
   const given = [...inline.matchAll(/(?:\bname:|:name,)\s*([^\s,)\]]+)/g)].map(([, name = '']) => name);
@@ -91,7 +94,10 @@ function facadesIn(code: string): readonly { readonly module: string; readonly o
   });
 }
 
-/** The options of each child of this module, followed by the local functions, variables and attributes that they use. */
+/**
+ * For each child spec or start call of `module`, returns the source of its options, followed by the definitions of the local functions,
+ * variables and attributes that they use.
+ */
 function startsIn(code: string, module = 'Oban'): readonly string[] {
   const name = module.replaceAll('.', '\\.');
   const child = new RegExp(String.raw`\{\s*${name}\s*,|(?<![\w.])${name}\.(?:child_spec|start_link)\(`, 'g');

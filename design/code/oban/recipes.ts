@@ -37,10 +37,10 @@ export const recipes: Recipes = {
     {
       ...onOban(leader, 'Does the work on the node that Oban has elected.', eventConfig),
       children: [obanChild, '{MyApp.Thing, fn -> :the_work end}'],
-      // Before that, a leader that has lost its lease renews its successor's: oban-bg/oban#1488.
+      // Before 2.23.1, a leader that has lost its lease renews its successor's: oban-bg/oban#1488.
       requirements: { oban: '>= 2.23.1 and < 3.0.0' },
       notes: ['Replace `fn -> :the_work end` in the supervision tree with the function that the leader calls.'],
-      // The election needs no queue and no Lifeline, so an Oban that is set up stays as it is.
+      // Leader election needs no queue and no Lifeline, so an existing Oban configuration is left unchanged.
       adapt: (recipe, target) => adaptToOban(recipe, target, false),
     },
     leaderDrill,

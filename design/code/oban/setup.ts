@@ -1,4 +1,4 @@
-/** Fits the Oban recipes to a project: its database, and the Oban that it may run already. */
+/** Adapts the Oban recipes to the project's database and to an existing Oban setup. */
 import { applyEdits, indentationAt } from '../../../core/text/positions';
 import { drillPath } from '../drill/recipes';
 import { signsOf } from '../in-use';
@@ -20,11 +20,11 @@ export function adaptToOban(general: Recipe, target: Target, runsJobs = true): R
   const block = write(template.slice(template.indexOf('config :'))).trim();
   const instances = instancesOf(target);
   const { listed, configured, migrations, hasOwnMigration } = signsOf('oban', migration, target);
-  // Oban does nothing until it is set up, so the entry in mix.exs alone is a dependency that was just added.
+  // Oban does nothing until it is set up, so an entry in mix.exs alone does not count as use: it was just added.
   const signs = [...migrations, ...configured, ...listed.filter((path) => path !== 'mix.exs')];
   if (signs.length + instances.length === 0 && !starts(obanChild) && !hasOwnMigration) return recipe;
 
-  // What an earlier run wrote is completed: its edits may have been left out.
+  // Recognize the output of an earlier run and complete it, since that run's edits may not have been applied.
   const isOwn = ({ config, name }: Instance) =>
     name === 'Oban' && config?.key === 'Oban' && settingsOf(config, target).every(({ path }) => draft.read(path)?.includes(`${block}\n`));
   const isOwnSetup =
@@ -54,7 +54,7 @@ export function adaptToOban(general: Recipe, target: Target, runsJobs = true): R
     pieces: recipe.pieces.flatMap(([path, text, what]): Piece[] =>
       path.startsWith('lib/') || path === drillPath ? [[path, calling(instance, text), what]] : [],
     ),
-    // One that is started stays in the list, so that the others are placed after it.
+    // Keep an already started Oban in the list, so that the other children are inserted after it.
     children: (recipe.children ?? []).filter((child) => child !== obanChild || starts(child)),
   };
 }
@@ -80,7 +80,7 @@ function notesOn({ name, isStarted }: Instance, all: readonly Instance[]): reado
   ];
 }
 
-/** A template with its calls directed at the instance. */
+/** Rewrites the template's `Oban` calls to target the given instance. */
 function calling(instance: Instance | undefined, template: string): string {
   const { name = 'Oban', isFacade = false } = instance ?? {};
   if (name === 'Oban') return template;
@@ -91,7 +91,7 @@ function calling(instance: Instance | undefined, template: string): string {
 
 function extend({ name = 'Oban', config, inline }: Instance, job: string | undefined, target: Target): void {
   const settings = settingsOf(config, target);
-  // Lists in the code and lists in the configuration replace each other.
+  // Queue and plugin lists in code are not merged with configured ones, so extending the configuration would not work.
   const hasLists = /\b(?:queues|plugins|crontab|cron|lifeline):|:(?:queues|plugins)\b/.test(inline);
   if (settings.length > 0 && !hasLists) {
     extendSettings(target, config, job);
@@ -105,7 +105,7 @@ function extend({ name = 'Oban', config, inline }: Instance, job: string | undef
     );
 }
 
-/** What the job needs and these options lack. */
+/** Lists whichever of the queue, Lifeline and the cron entry are missing from `options`. */
 function additions(job: string | undefined, options: string): readonly string[] {
   const worker = /, ([A-Z][\w.]*)/.exec(job ?? '')?.[1];
   return [
@@ -139,7 +139,7 @@ function addTo(target: Target, config: Instance['config'], key: string, entry: s
   const what = 'Extends the settings of Oban.';
   const byHand = (path: string) => draft.notes.push(`Add \`${entry}\` to \`${key}:\` of Oban in ${path}, or ${harm}.`);
   let [isSet, isChanged] = [false, false];
-  // From the end, so that the offsets of the others stay.
+  // Edit in reverse order, so that the remaining offsets stay valid.
   for (const { path, options, value } of [...settingsOf(config, target)].reverse()) {
     const text = draft.read(path) ?? '';
     const code = masked(text);

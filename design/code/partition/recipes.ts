@@ -1,4 +1,4 @@
-/** What the recipes with a partition test share. */
+/** Files shared by the recipes that include a partition test. */
 
 import type { Piece } from '../recipe';
 import peerCluster from './cluster.exs';

@@ -2,7 +2,7 @@
 import type { Format1 } from './read';
 
 export interface Contradiction {
-  /** Absent when it is about the cluster. */
+  /** The name of the data class. Absent if the contradiction is in the cluster's answers. */
   readonly class?: string;
   readonly first: { readonly path: string; readonly value: string };
   readonly second: { readonly path: string; readonly value: string };

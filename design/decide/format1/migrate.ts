@@ -1,10 +1,10 @@
-/** From answers format 1 to today's situations, and back. What has no exact equivalent goes into `kept`. */
+/** Converts format 1 answers to situations, and back. Answers without an exact equivalent are preserved in `kept`. */
 import type { AnswerValue, Situation } from '../types';
 import { classFields, clusterFields, type Format1, readFormat1, type Values } from './read';
 
 type Pairs = readonly (readonly [old: AnswerValue, now: AnswerValue])[];
 
-/** By old key: today's question, and the values that mean the same. Without pairs, every value does. */
+/** Maps a format 1 key to its current question and its old-to-new value pairs. Without pairs, values carry over unchanged. */
 type Equivalents = Readonly<Record<string, readonly [question: string, pairs?: Pairs]>>;
 
 const same = (ids: string): Pairs => ids.split(' ').map((id) => [id, id]);
@@ -59,7 +59,7 @@ const mostGigabytes = 1e9;
 
 /** One situation for each class. A design without classes is a decision about the cluster; a class without a kind is `state`. */
 export function migrate({ name: design, app, cluster, classes }: Format1): readonly Situation[] {
-  // Today's `nodes` includes growth, so it equals `size` only where that is all that is known.
+  // `nodes` includes expected growth, so it equals `size` only if there is no `projectedSize`.
   const isSizeExact = cluster.projectedSize === undefined && Number(cluster.size) <= mostNodes;
   const shared = split(cluster, isSizeExact ? clusterEquivalents : withoutSize, 'cluster.');
   return (classes.length > 0 ? classes : [undefined]).map((answers) => {
@@ -90,7 +90,7 @@ function split(values: Values, equivalents: Equivalents, prefix: string): { read
   return { exact, kept };
 }
 
-/** Undefined unless the value, or every item of a list, has a pair. */
+/** Maps a value, or each item of a list, through `pairs`. Returns undefined if any has no mapping. */
 function translated(value: AnswerValue, pairs: Pairs | undefined): AnswerValue | undefined {
   if (!pairs) return value;
   const items = [value].flat().map((item) => pairs.find(([from]) => from === item)?.[1]);
@@ -128,7 +128,7 @@ function closestForClass(answers: Values): Situation {
   };
 }
 
-/** Where the old answers disagree, the one that protects the data wins. */
+/** Derives the `twice` answer (the cost of duplicates). If the old answers disagree, the one that protects the data wins. */
 function twiceOf({ invariants = [], duplicateExecution, partition, lostUpdate }: Values): string | undefined {
   const rules = [invariants].flat().filter((rule) => rule !== 'none');
   if (rules.some((rule) => rule !== 'unique') || duplicateExecution === 'serious' || duplicateExecution === 'critical') return 'damage';

@@ -16,7 +16,7 @@ import type { AnswerValue } from '../types';
 
 export type Values = Readonly<Record<string, AnswerValue>>;
 
-/** What is not known is absent. Each class has a `name`. */
+/** A parsed format 1 design. Unknown answers are omitted. Each class has a `name`. */
 export interface Format1 {
   readonly version: 1;
   readonly name: string;
@@ -37,7 +37,7 @@ const number = (minimum: number, maximum: number, unit: string): Field =>
   fieldOf({ ...untitled, kind: 'number', range: { minimum, maximum, unit } });
 const cost = one('none annoying serious critical');
 
-/** In the order in which they were asked, as are those of a class. */
+/** Listed in the order of the format 1 wizard, whose saved steps refer to fields by index. So is `classFields`. */
 export const clusterFields: Readonly<Record<string, Field>> = {
   size: number(1, 1e6, 'nodes'),
   projectedSize: number(1, 1e6, 'nodes'),
@@ -71,12 +71,12 @@ export const classFields: Readonly<Record<string, Field>> = {
   unavailability: cost,
 };
 
-/** The entry of a mapping whose key spells `id`. */
+/** Returns the entry whose key matches `id`, ignoring case and separators. */
 export function entryOf(input: object, id: string): readonly [key: string, value: unknown] | undefined {
   return Object.entries(input).find(([key]) => idIn(key, [id]));
 }
 
-/** What cannot be used is left out, and named. */
+/** Parses a format 1 design. Invalid values are omitted and reported in `errors`. */
 export function readFormat1(
   input: object,
   sourceOf?: NumberSource,
@@ -114,7 +114,7 @@ export function readFormat1(
   return { design: { version: 1, name: String(name).trim(), ...(app !== undefined && { app: String(app) }), cluster, classes }, errors };
 }
 
-/** The answers file for what the editor's step-by-step wizard kept of format 1: `{ interview: [{ step, value }], before }`. */
+/** Converts the saved state of the editor's format 1 wizard, `{ interview: [{ step, value }], before }`, to format 1 answers. */
 export function answersOfInterview(kept: unknown): object | undefined {
   if (!isMapping(kept) || !Array.isArray(kept.interview) || kept.interview.length === 0) return undefined;
   const top: Record<string, unknown> = {};
@@ -127,7 +127,7 @@ export function answersOfInterview(kept: unknown): object | undefined {
     if (ask === 'class name') classes.push({ name: value });
     if (ask === 'class') Object.assign(classes.at(-1) ?? {}, { [Object.keys(classFields)[Number(at)] ?? '']: value });
   }
-  // The interview was changing `before`, which still holds for what had not been asked yet.
+  // `before` is the design that was being edited. It supplies the answers that the wizard had not reached yet.
   const before = readFormat1(isMapping(kept.before) ? kept.before : {}).design;
   const merged = Array.from({ length: Math.max(classes.length, before.classes.length) }, (_, at) => ({
     ...before.classes[at],

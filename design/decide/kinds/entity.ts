@@ -17,7 +17,7 @@ const waits = ({ lives }: Answers): Partial<Option> =>
 
 const keeper = 'Give the generated `Keeper` a function that lists the ids that must run: it starts missing ones every five seconds.';
 
-/** For a store that names the owner: the second step is the one that starts processes. */
+/** Adapts a store-backed option to always-running processes: the keeper replaces the second step, which starts them on demand. */
 function kept({ steps, watch = [], without = {} }: Partial<Option>): Partial<Option> {
   return {
     recipe: 'always',
@@ -30,7 +30,7 @@ function kept({ steps, watch = [], without = {} }: Partial<Option>): Partial<Opt
   };
 }
 
-/** Few enough for every node to hold all names, and started by their callers. */
+/** Whether a replicated registry is enough: every node can hold all names, and callers start the processes. */
 function isSmall({ count = 0, nodes = 0, writesPerSecond = 0, lives }: Answers): boolean {
   return lives !== 'always' && nodes > 1 && nodes <= 30 && count < 100_000 && writesPerSecond <= 1_000;
 }
@@ -117,7 +117,7 @@ export const entity = kindFrom(page, {
     crossRegion: true,
     alone: false,
   },
-  // With a database at hand, state is saved unless somebody says that it may be lost.
+  // With a database available, assume that state is persisted unless the answers suggest that it may be lost.
   implied: ({ runs = [], lives, twice, alone, regions }) => ({
     survives: runs.includes('postgres') && lives === 'on-demand' && twice !== 'merges' && !alone && !regions,
   }),
@@ -147,7 +147,7 @@ export const entity = kindFrom(page, {
             ...localProcess.watch.slice(0, 2),
           ],
         }),
-        // The row is then there for the ownership, and not for the state.
+        // The row then records only ownership, so avoid the penalty for persisting disposable state.
         ...(twice === 'damage' && !survives && { keeps: 'shared' }),
       }),
     ],

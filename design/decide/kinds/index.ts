@@ -1,4 +1,4 @@
-/** Every kind by its id, which is the name of its file, in the order in which people are shown them. */
+/** All kinds by id (also the file name), in display order. */
 
 import type { KindId } from '../ids';
 import type { Kind } from '../option';

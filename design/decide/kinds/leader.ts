@@ -5,10 +5,10 @@ import type { Answers } from '../questions';
 import { etcdLease, redisDecides, redisLease, storeLease } from '../variants';
 import page from './leader.md';
 
-/** A role has nothing to lose at a deploy: another node takes it. */
+/** A leader role has no data to lose in a deploy: another node takes over. */
 const moves = { keeps: 'shared' } as const;
 
-/** A lock is too much only where the nodes can fill the role by themselves. */
+/** Marks a lock as overkill for harmless duplicates, but only if the nodes could fill the role without it. */
 const excess = ({ network, alone, nodes = 3 }: Answers, does: string): Partial<Option> =>
   alone || (network === 'private' && nodes <= fullMeshLimit) ? { harmless: `It ${does} to prevent duplicates that do no harm.` } : {};
 

@@ -33,17 +33,17 @@ const untilLeft: Partial<Option> = {
 
 const outlastsCall = ({ held }: Answers): boolean => held !== 'moment' && held !== 'job' && held !== 'process';
 
-/** A lock that ends with the call which took it. */
+/** Marks a call-scoped lock as insufficient if the key must be held across requests. */
 const withinCall = (answers: Answers): Partial<Option> =>
   outlastsCall(answers) ? { lacks: 'The lock ends with the call that took it, and here it is held across requests.' } : {};
 
-/** It writes no row, so it carries at least the load of a claim. */
+/** A transaction-scoped lock writes no row, so it handles at least the load of the `claim` option. */
 const inTransaction = (answers: Answers): Partial<Option> => ({
   ...withinCall(answers),
   most: { writesPerSecond: [10_000, 'each grant is a transaction on one primary'] },
 });
 
-/** One worker runs the work for a key, piece by piece. */
+/** Overrides for options that serialize a key's work through one worker, and so cannot hold the key beyond one call. */
 const inTurn = (answers: Answers): Partial<Option> =>
   answers.held === 'process' ? { lacks: 'It runs pieces of work in turn, and here a process keeps the key.' } : withinCall(answers);
 
@@ -56,7 +56,7 @@ const renewed: Partial<Option> = {
   ],
 };
 
-/** A lease can outlast a call, which its code does not offer. */
+/** Overrides for lease-based locks. A lease could outlast a call, but the generated code does not support that. */
 function leased(answers: Answers, isRenewed: boolean): Partial<Option> {
   if (outlastsCall(answers) || (answers.held === 'process' && !isRenewed)) return renewed;
   return answers.held === 'job' && !isRenewed

@@ -1,4 +1,4 @@
-/** Every option by its id, which is the name of its file and what answers, documents and code call it. */
+/** All options by id. The id is also the file name, and identifies the option in answers, documents and code. */
 
 import type { OptionId } from '../ids';
 import type { Option } from '../option';

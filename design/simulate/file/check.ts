@@ -1,4 +1,4 @@
-/** The verdict of a scenario file: its clients promise nothing in particular, so every anomaly counts. */
+/** Checks the run of a scenario file. Such a file declares no specific guarantee, so every anomaly is a failure. */
 
 import { seconds } from '../../../core/text/words';
 import { copies, describeFaults, describeValues, type Finding, place, sentences } from '../checks';
@@ -6,7 +6,7 @@ import { listOf } from '../describe';
 import type { Frame, NodeName, Operation, Scenario, Trace } from '../types';
 import { type Fate, historyOf } from './history';
 
-/** Several nodes acted as the only leader or holder. */
+/** A period in which several nodes each acted as the only leader or holder. */
 export interface Overlap {
   readonly from: number;
   readonly to: number;

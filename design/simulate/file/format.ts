@@ -1,4 +1,4 @@
-/** A scenario as a file has it, with a protocol and plain keys and values, to and from the engine's scenario. */
+/** Converts between the scenario file format (a protocol with plain keys and values) and the engine's scenario. */
 import { endAfter, type Fault, isRequest, longestRun, type NodeName, type Request, type Scenario } from '../types';
 import { fileKind } from './protocols';
 

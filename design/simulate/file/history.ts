@@ -1,8 +1,8 @@
 /**
- * What became of each write of a scenario file.
+ * Determines whether each write in a scenario file survived.
  *
- * The scenario is run a second time with every write replaced by adding its own power of two. Values affect no timing, so the same things
- * happen, and every value in that run is the set of the writes that it was built on.
+ * The scenario is run again with each write replaced by adding a distinct power of two. Values do not affect timing, so the same events
+ * occur, and each value becomes a bit set of the writes that it includes.
  */
 import { precedes } from '../checks';
 import { frameAt } from '../links';
@@ -17,7 +17,7 @@ import { type FileProtocol, protocols } from './protocols';
 export type Fate = 'kept' | 'merged' | 'divergent' | 'lost' | 'absent';
 
 export interface History {
-  /** By the id of the operation; reads have none. */
+  /** The fate of each write, by operation id. */
   readonly fates: ReadonlyMap<number, Fate>;
   /** Reads that missed a write that was confirmed before they began. */
   readonly stale: readonly { readonly read: Operation; readonly missed: Operation }[];
@@ -34,7 +34,7 @@ export function historyOf(scenario: Scenario, { until, operations }: Trace): His
   const writes = operations.filter(({ request }) => request.do !== 'read');
   const removes = writes.filter(({ request, outcome }) => request.do === 'remove' && outcome === 'yes');
 
-  /** Whether a value shows the effect of this write. A remove shows in the absence of what it removed. */
+  /** Whether a value reflects this write. A remove is reflected if the writes that it removed are absent. */
   const reflects = (value: bigint, write: Operation): boolean =>
     write.request.do === 'remove'
       ? (value & resultOf(write)) === 0n ||
@@ -70,7 +70,7 @@ export function historyOf(scenario: Scenario, { until, operations }: Trace): His
   return { fates: new Map(writes.map((write) => [write.id, fateOf(write)])), stale };
 }
 
-/** The copies at the end. With `durable`, a node that is down or still loading counts with the fullest copy that it had before. */
+/** Returns each node's final data. With `durable`, a node that is down or replaying its log contributes its most complete earlier data. */
 function lastCopies(frames: readonly Frame[], durable: boolean): readonly Readonly<Record<string, string>>[] {
   const latest = new Map<NodeName, NodeView>();
   for (const frame of durable ? frames : frames.slice(-1)) {

@@ -9,7 +9,7 @@ export interface Preset {
   readonly scenario: ScenarioFile;
 }
 
-/** Raft survives the first five; each of the others shows an anomaly. A test reads each as a user's file is read. */
+/** Raft survives the first five; each of the others shows an anomaly. A test validates them with the parser for user files. */
 export const presets: readonly Preset[] = Object.entries(files).map(([id, file]) => ({
   id,
   title: file.name,

@@ -1,4 +1,4 @@
-/** The protocols that a scenario file can name, each as a way of the engine. */
+/** The protocols that a scenario file can name, each wrapped for the engine. */
 import type { Options, Protocol } from '../protocol';
 import { deltaCrdt } from '../protocols/delta-crdt';
 import { election } from '../protocols/election';
@@ -9,7 +9,7 @@ import { singleton } from '../protocols/singleton';
 import { nodeNames, type Step } from '../types';
 import { type Way, way } from '../ways';
 
-/** The `kind` of a scenario that comes from such a file: its clients use plain keys and values. */
+/** The `kind` of scenarios loaded from a file, whose clients use plain keys and values. */
 export const fileKind = 'keys';
 
 export interface FileProtocol {
@@ -24,7 +24,7 @@ interface Definition extends Omit<FileProtocol, 'way'> {
   readonly about: string;
   /** Options of the engine's protocol that a file cannot change. */
   readonly fixed?: Options;
-  /** It tolerates lost and duplicated messages, so `network.loss` and `network.duplicate` apply. */
+  /** Set if the protocol tolerates lost and duplicated messages. Only then do `network.loss` and `network.duplicate` apply. */
   readonly lossy?: true;
 }
 
@@ -44,7 +44,7 @@ function define<Message, Disk>(
   return { way: { ...rest, run: runFile }, requests, options };
 }
 
-/** In a file, a node that is in no group of a split is alone. */
+/** Puts each node that a split step does not list into a group of its own. */
 function isolateUnlisted(step: Step, nodes: number): Step {
   if (step.do !== 'split') return step;
   const alone = nodeNames(nodes).filter((name) => !step.groups.flat().includes(name));

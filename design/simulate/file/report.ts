@@ -75,7 +75,7 @@ function convergenceOf(trace: Trace) {
   return { converged: differing.length === 0, partitioned: (trace.frames.at(-1)?.cut.length ?? 0) > 0, differing };
 }
 
-/** What the clients of each side got, for each period in which the sides stayed the same. */
+/** Counts the request outcomes on each side, for each period in which the partition stayed the same. */
 function availabilityOf({ frames, operations, until }: Trace) {
   const sidesIn = (frame: Frame): readonly (readonly NodeName[])[] =>
     sidesOf(

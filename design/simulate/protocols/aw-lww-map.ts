@@ -18,20 +18,20 @@ export interface AwLwwMap {
 
 export const emptyMap: AwLwwMap = { adds: new Map(), seen: new Map() };
 
-/** Puts a value in place of all that is known under the key here. */
+/** Stores a value, replacing all adds that this replica has seen for the key. */
 export function put({ adds, seen }: AwLwwMap, replica: string, key: string, value: string, time: number): AwLwwMap {
   const number = (seen.get(replica) ?? 0) + 1;
   return { adds: new Map(adds).set(key, [{ replica, number, value, time }]), seen: new Map(seen).set(replica, number) };
 }
 
-/** Removes all that is known under the key here. */
+/** Removes all adds that this replica has seen for the key. */
 export function remove(map: AwLwwMap, key: string): AwLwwMap {
   const adds = new Map(map.adds);
   adds.delete(key);
   return { ...map, adds };
 }
 
-/** What both copies know together; commutative, associative and idempotent. */
+/** Merges two replicas. Commutative, associative and idempotent. */
 export function join(a: AwLwwMap, b: AwLwwMap): AwLwwMap {
   const adds = new Map<string, readonly Add[]>();
   for (const key of new Set([...a.adds.keys(), ...b.adds.keys()])) {
@@ -48,7 +48,7 @@ export function join(a: AwLwwMap, b: AwLwwMap): AwLwwMap {
   return { adds, seen };
 }
 
-/** What a reader sees under the key. */
+/** Returns the key's value with the highest timestamp. */
 export function read(map: AwLwwMap, key: string): string | undefined {
   return map.adds.get(key)?.reduce((best, add) => (isAfter(add, best) ? add : best)).value;
 }
@@ -65,7 +65,7 @@ function isSame(a: Add, b: Add): boolean {
   return a.replica === b.replica && a.number === b.number;
 }
 
-/** Of equal timestamps all copies must choose the same. */
+/** Breaks timestamp ties by replica id, so that all replicas pick the same winner. */
 function isAfter(a: Add, b: Add): boolean {
   return a.time > b.time || (a.time === b.time && a.replica < b.replica);
 }

@@ -1,14 +1,14 @@
-/** A database beside the cluster decides, and the nodes ask it. */
+/** Models an external database, to which the nodes forward their requests. */
 import { type Protocol, serve } from '../protocol';
 
 export type DatabaseMessage =
-  /** Something changed. */
+  /** The database's current values, sent to update a node's cache. */
   { readonly type: 'changed'; readonly values: ReadonlyMap<string, string> } | { readonly type: 'refresh' };
 
-/** How long a node trusts its copy. */
+/** How often a node refreshes its cache, in milliseconds. */
 const expiry = 2000;
 
-/** `reads: copy` lets nodes read from a copy of their own, which a message updates and an expiry repairs. */
+/** With `reads: copy`, nodes read from a local cache, which is updated by broadcast and refreshed periodically. */
 export const database: Protocol<DatabaseMessage, ReadonlyMap<string, string>> = {
   database: true,
   start(host, { reads }, disk) {

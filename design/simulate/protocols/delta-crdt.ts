@@ -4,10 +4,10 @@ import { type AwLwwMap, emptyMap, join, put, read, remove, toMap } from './aw-lw
 
 const syncInterval = 200;
 
-/** Between a counter's name and the node that counts; no key contains it. */
+/** Separates a counter's name from the counting node's id. No key contains this character. */
 const separator = '\u0000';
 
-/** Sends what `state` returns to each of the nodes again and again. */
+/** Sends `state()` to each of `nodes` every `interval` milliseconds. */
 export function keepSyncing<Message>(host: Host<Message>, interval: number, nodes: readonly number[], state: () => Message): void {
   host.after(host.random(1, interval), function sync() {
     for (const node of nodes) host.send(node, state());
@@ -20,19 +20,21 @@ export function others({ self, size }: Pick<Host<never>, 'self' | 'size'>): read
 }
 
 /**
- * `neighbours: one-way` is `set_neighbours/2` on one side only. `keys` says where a node counts: under `one` key for all (get, add, put), under a
- * key `per-node`, or `per-boot`. `clock: wall` takes timestamps from the wall clock, as the library did before 0.5.
+ * Options:
+ * - `neighbours: one-way`: `set_neighbours/2` is called on one side only.
+ * - `keys`: counters use `one` shared key (get, add, put), a key `per-node`, or a key `per-boot`.
+ * - `clock: wall`: timestamps come from the wall clock, as in the library before 0.5.
  */
 export const deltaCrdt: Protocol<AwLwwMap> = {
   start(host, { neighbours, keys = 'per-boot', clock }) {
-    // Drawn anew at each start, as by the library.
+    // Like the library, pick a new random replica id at each start.
     const replica = `${host.name(host.self)}/${host.random(1, 1_000_000_000)}`;
     const targets = others(host).filter((node) => neighbours !== 'one-way' || node > host.self);
     const counterSuffix = keys === 'one' ? '' : `${separator}${keys === 'per-node' ? host.name(host.self) : replica}`;
     let map = emptyMap;
     keepSyncing(host, syncInterval, targets, () => map);
 
-    /** A node counts under a key of its own, and the sum is the value. */
+    /** Returns the map's values, summing the per-node keys of each counter. */
     function values(): Map<string, string> {
       const sums = new Map<string, string>();
       for (const [key, value] of toMap(map)) {

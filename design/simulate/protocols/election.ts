@@ -1,4 +1,4 @@
-/** The first of the visible nodes leads, if it sees enough of them. It answers clients, and tells the others afterwards. */
+/** A naive election: the first visible node leads if it sees enough nodes. It responds to clients before it replicates. */
 import { isMajority, type Protocol, serve } from '../protocol';
 
 const mayLead: Readonly<Record<string, (visible: number, size: number) => boolean>> = {
@@ -8,7 +8,7 @@ const mayLead: Readonly<Record<string, (visible: number, size: number) => boolea
   visible: (visible) => isMajority(visible, visible),
 };
 
-/** `quorum` says how many nodes a leader has to see. */
+/** The `quorum` option selects how many nodes a leader must see. */
 export const election: Protocol<ReadonlyMap<string, string>> = {
   start(host, { quorum = 'none' }) {
     const { self, size } = host;
@@ -32,7 +32,7 @@ export const election: Protocol<ReadonlyMap<string, string>> = {
 
     return {
       receive(from, theirs) {
-        // Of two leaders that meet, the first keeps its state, and that of the other is gone.
+        // When two leaders reconnect, the first one's state overwrites the other's.
         if (from === leader()) values = new Map(theirs);
       },
       request(request) {

@@ -1,6 +1,6 @@
 /**
- * Processes under `Horde.DynamicSupervisor`, found through `Horde.Registry`, as Horde 0.8.4 to 0.10.0 behave: both are an AWLWWMap that the
- * nodes share. Who loses a node starts its processes anew.
+ * Models `Horde.DynamicSupervisor` and `Horde.Registry` as of Horde 0.8.4 to 0.10.0: both are a replicated AWLWWMap. When a node
+ * disconnects, the remaining nodes restart its processes.
  */
 import { isMajority, type Protocol } from '../protocol';
 import { type AwLwwMap, emptyMap, join, put, read, remove, toMap } from './aw-lww-map';
@@ -9,8 +9,10 @@ import { keepSyncing, others } from './delta-crdt';
 const syncInterval = 300;
 
 /**
- * `distribution: quorum` is UniformQuorumDistribution; `members: auto` lets the list of members shrink with what is visible; with
- * `conflict: swallowed` a process traps the exit signal that tells it to go.
+ * Options:
+ * - `distribution: quorum`: use UniformQuorumDistribution.
+ * - `members: auto`: the member list shrinks to the visible nodes.
+ * - `conflict: swallowed`: a process traps and ignores the exit signal of a name conflict.
  */
 export const horde: Protocol<AwLwwMap> = {
   start(host, { distribution, members, conflict }) {
@@ -28,7 +30,7 @@ export const horde: Protocol<AwLwwMap> = {
       return distribution !== 'quorum' || hordeHasQuorum(alive(), members === 'auto' ? alive() : [self, ...others(host)]);
     }
 
-    /** A later start counts as the newer pid. */
+    /** Starts and registers a process. The timestamp models which of two pids is newer. */
     function start(key: string): void {
       running.add(key);
       host.hold(key);
@@ -61,7 +63,7 @@ export const horde: Protocol<AwLwwMap> = {
       },
       nodeDown(peer) {
         for (const [key, owner] of toMap(registry)) {
-          // What still runs here is registered again, so that it outlives the other side's forgetting.
+          // Register local processes again, so that their entries survive the other side's removal when the maps merge.
           if (owner === name && running.has(key)) registry = put(registry, replica, key, name, host.monotonic());
           if (owner !== host.name(peer)) continue;
           registry = remove(registry, key);

@@ -1,4 +1,4 @@
-/** A lock in a shared row with the time at which it ends: whoever finds it over takes it. Each node looks at its own wall clock. */
+/** Models a lease stored as a database row with an expiry time. Each node checks the expiry against its own wall clock. */
 import type { Pending, Protocol } from '../protocol';
 
 const duration = 3000;
@@ -8,7 +8,7 @@ interface Lock {
   readonly until: number;
 }
 
-/** A request with the time at the node that it came through. The database sends it back when it grants the lease. */
+/** A request, with the wall-clock time of the node that sent it. The database echoes it to grant the lease. */
 interface Claim {
   readonly request: Pending;
   readonly now: number;

@@ -9,14 +9,14 @@ type Values = ReadonlyMap<string, string>;
 export type MnesiaMessage =
   | { readonly type: 'prepare' | 'prepared'; readonly id: number }
   | { readonly type: 'commit'; readonly key: string; readonly value: string }
-  /** Two nodes connect. */
+  /** Sent when two nodes connect. */
   | { readonly type: 'hello'; readonly loaded: boolean }
   | { readonly type: 'table'; readonly values: Values; readonly together: readonly number[] }
   | { readonly type: 'joined'; readonly node: number };
 
 interface MnesiaDisk {
   readonly values: Values;
-  /** The nodes that it saw go down: if these were all, it has the last word. */
+  /** The nodes that this one saw go down. If that is all the others, its copy is the newest. */
   readonly downs: readonly number[];
 }
 
@@ -43,7 +43,10 @@ export const mnesia: Protocol<MnesiaMessage, MnesiaDisk> = {
       });
     }
 
-    /** Locks serve one transaction after the other; here the first node of those together does. */
+    /**
+     * Starts the next queued transaction. Mnesia serializes them with locks; this model queues them on the first node that shares the
+     * table.
+     */
     function begin(): void {
       const [request] = queue;
       if (request === undefined || awaited.size > 0) return;

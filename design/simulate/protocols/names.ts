@@ -9,13 +9,13 @@ interface Entry {
 
 type Table = ReadonlyMap<string, Entry>;
 
-/** `keeps` says which of two processes with one name survives: by default the one whose node sorts first. */
+/** The `keeps` option selects the survivor of a name conflict: `newest`, or by default the process whose node sorts first. */
 export const names: Protocol<Table> = {
   start(host, { keeps }) {
     const name = host.name(host.self);
     const table = new Map<string, Entry>();
 
-    /** Both nodes come to the same result. */
+    /** Whether `own` loses a name conflict. Both nodes compute the same winner. */
     function yields(own: Entry, theirs: Entry): boolean {
       return keeps === 'newest' ? own.time < theirs.time : own.node > theirs.node;
     }
@@ -36,7 +36,7 @@ export const names: Protocol<Table> = {
         }
       },
       request(request) {
-        // Whoever registers takes a lock on all visible nodes, the first one first: so that one decides.
+        // Registration locks all visible nodes, starting with the first, so the model lets the first node decide.
         const first = Math.min(host.self, ...host.connected());
         if (first !== host.self) return host.forward(request, first);
         const { key, value } = request;

@@ -12,7 +12,7 @@ export interface Entry {
 }
 
 export type RaftMessage =
-  /** Would you vote for me? Nobody's term or vote changes. */
+  /** A vote request. A pre-vote only asks whether the sender would win, without starting a term or casting a vote. */
   | { readonly type: 'pre-vote' | 'vote'; readonly term: number; readonly lastTerm: number; readonly length: number }
   | { readonly type: 'pre-voted' | 'voted'; readonly term: number; readonly granted: boolean }
   | {
@@ -23,19 +23,19 @@ export type RaftMessage =
       readonly entries: readonly Entry[];
       readonly commit: number;
     }
-  /** Renews the leader lease, and acknowledges that. */
+  /** A renewal of the leader lease, and its acknowledgement. */
   | { readonly type: 'renew' | 'renewed'; readonly term: number; readonly sentAt: number }
-  /** On success how far the logs agree; else how far they may agree at most. */
+  /** `matching` is the last index at which the logs agree or, on failure, an upper bound for it. */
   | { readonly type: 'appended'; readonly term: number; readonly success: boolean; readonly matching: number };
 
-/** What a node must find again after a crash; written before any message that depends on it leaves. */
+/** Raft's persistent state. It is written before any message that depends on it is sent. */
 export interface RaftDisk {
   readonly term: number;
   readonly votedFor: number | undefined;
   readonly log: readonly Entry[];
 }
 
-/** What a node knows; tests look at it. */
+/** A node's state, exposed for tests. */
 export interface RaftState extends RaftDisk {
   readonly role: 'leader' | 'candidate' | 'pre-candidate' | 'follower';
   readonly commit: number;
@@ -48,7 +48,7 @@ const betweenElections = [1000, 2000] as const;
 /** How often a leader looks for followers that are behind. */
 const leaderTick = 1000;
 
-/** What a node is while it waits for such answers. */
+/** The role that a node must have for each type of vote reply to count. */
 const asking = { 'pre-voted': 'pre-candidate', voted: 'candidate' } as const;
 
 export type RaftReplica = Replica<RaftMessage, RaftDisk> & { state(): RaftState };
@@ -135,7 +135,7 @@ export function startRaft(host: Host<RaftMessage>, { reads, batch = '128' }: Opt
     awaitElection(betweenElections);
   }
 
-  /** Whether the log of whoever asks has all that this one has. */
+  /** Whether the candidate's log is at least as up to date as this node's. */
   function isComplete({ lastTerm, length }: { readonly lastTerm: number; readonly length: number }): boolean {
     const ownTerm = termAt(log.length);
     return lastTerm > ownTerm || (lastTerm === ownTerm && length >= log.length);
@@ -143,7 +143,7 @@ export function startRaft(host: Host<RaftMessage>, { reads, batch = '128' }: Opt
 
   function preVoteAsked(from: number, message: RaftMessage & { type: 'pre-vote' | 'vote' }): void {
     if (message.term > term) follow(message.term);
-    // A leader shows that it is there.
+    // A leader responds by reasserting its leadership to all peers.
     if (role === 'leader') toPeers(news);
     else host.send(from, { type: 'pre-voted', term, granted: message.term === term && isComplete(message) });
   }
@@ -287,7 +287,7 @@ export function startRaft(host: Host<RaftMessage>, { reads, batch = '128' }: Opt
         case 'pre-voted':
         case 'voted':
           if (message.term > term) return follow(message.term);
-          // Answers come through the process that asked for them: a leader's own message is here first.
+          // Vote replies pass through the process that requested them, so delay them: a leader's direct message arrives first.
           if (message.granted) host.after(1, () => message.term === term && role === asking[message.type] && countVote(from));
           return;
         case 'append':
@@ -297,13 +297,13 @@ export function startRaft(host: Host<RaftMessage>, { reads, batch = '128' }: Opt
       }
     },
     request(request) {
-      // `:ra.local_query/2`. A consistent query needs the same majority as a command, so it takes the same way here.
+      // Models `:ra.local_query/2`. A consistent query needs the same majority as a command, so it goes through the log here.
       if (request.do === 'read' && mayReadLocally()) return host.accept(request, values.get(request.key));
       if (role === 'leader') {
         promised.set(log.length + 1, request);
         append({ term, request });
       } else if (leader !== undefined) host.forward(request, leader);
-      // Else it waits for a leader, and the client for an answer.
+      // Without a known leader the request gets no response, and the client times out.
     },
     nodeDown(peer) {
       if (peer === leader) awaitElection(afterLoss);

@@ -1,4 +1,4 @@
-/** A hash ring: each node computes from the nodes that it sees which of them runs a process, and stops what belongs elsewhere. */
+/** Models a hash ring: each node derives a key's owner from the nodes that it sees, and stops processes that it no longer owns. */
 import type { Protocol } from '../protocol';
 
 export const ring: Protocol<never> = {

@@ -1,4 +1,4 @@
-/** `Phoenix.Tracker`: each node lists those who are connected to it, and shows the lists of the nodes that it can reach. */
+/** Models `Phoenix.Tracker`: each node tracks its own clients, and merges in the lists of the nodes that it can reach. */
 import type { Protocol } from '../protocol';
 import { keepSyncing, others } from './delta-crdt';
 

@@ -1,4 +1,4 @@
-/** Lines that say that a connection failed, and give no reason: the rest of the log has to. */
+/** Log lines that report a failed connection without a reason. The cause is inferred from the rest of the log. */
 import { clusterIp, connected, disconnected, epmdNames, gossip, heardGossip, ownNames, peerOf, stopping, unnamedNode } from '../context';
 import {
   after,
@@ -23,7 +23,7 @@ import { illegalHost, noConnectionId } from './names';
 import { whyPeerIsDown } from './node-down';
 import { tlsCauses } from './tls';
 
-/** How often a peer is dialled in vain while it starts or stops. */
+/** The number of failed connection attempts that is normal while a peer starts or stops. */
 const linesOfRollout = 3;
 
 const notPartOfNetwork: KnownLine = {
@@ -72,7 +72,10 @@ export const unableToConnect: KnownLine = {
   },
 };
 
-/** `:global` dials only the peers of its peers, so this peer runs under this name. A link that the peer makes later does not end the fault. */
+/**
+ * `:global` dials only the peers of its peers, so the peer does run under this name. A later connection opened by the peer does not prove
+ * that the fault is resolved.
+ */
 const meshNotCompleted: KnownLine = {
   origin: 'OTP: global.erl',
   causes: ['node-cannot-be-dialled', 'epmd-unreachable', 'port-blocked', 'listens-on-other-address', 'peer-not-in-epmd'],
@@ -96,7 +99,7 @@ const meshNotCompleted: KnownLine = {
       'peer-not-in-epmd',
       ...(peers.length > 0 ? [] : ['cookies-differ']),
     ];
-    // One line is also what a peer leaves that stopped at that moment.
+    // A single occurrence may just mean that the peer stopped at that moment.
     if (peers.length === 0 && !log.present && seen.count === 1) return before(['node-cannot-be-dialled', 'peer-not-running', ...reasons]);
     return [likely('node-cannot-be-dialled'), ...reasons.map((cause) => possible(cause))];
   },
@@ -120,7 +123,7 @@ function explanationOf({ seen, peer, host }: Dialled, log: Log): readonly Suspic
   const onHost = ({ values }: Sighting) => values.host === host;
   const isPeer = (other: Sighting) => peerOf(other) === peer;
   const dialled = dialledNames(log);
-  // The dialled node names the one that dialled it, which fails to dial back only if discovery runs on both.
+  // A rejection names the dialling node. That node is among the failed targets only if discovery runs on both sides.
   const isRejection = (other: Sighting) => isPeer(other) || (!isShell(peerOf(other)) && !dialled.has(peerOf(other) ?? ''));
   const service = log.all(clusterIp).find(onHost);
   return [
@@ -139,7 +142,7 @@ function explanationOf({ seen, peer, host }: Dialled, log: Log): readonly Suspic
   ];
 }
 
-/** What the names in the log say when they are compared with the dialled one. */
+/** Infers causes by comparing the dialled name with the other node names in the log. */
 function hintsOf({ seen, peer, host }: Dialled, log: Log): readonly Suspicion[] {
   const hints: Suspicion[] = [];
   const registered = log.all(epmdNames).find(({ values }) => values.host === host && values.name !== undefined);
@@ -172,20 +175,20 @@ const isSameKind = (a: string | undefined, b: string): boolean =>
 const serviceRange = /^(?:10\.(?:9[6-9]|10\d|11[01]|43)|172\.20|34\.118)\./;
 
 function usualCauses({ seen, peer, host }: Dialled, log: Log): readonly Suspicion[] {
-  // The name and the cookie were right then.
+  // An earlier successful connection proves that the name and cookie were correct.
   const earlier =
     log.all(connected).find((other) => other.source === seen.source && other.sequence < seen.sequence && peerOf(other) === peer) ??
     connectionsFromPeer(seen, log).find(({ time }) => elapsed(time, seen.lastTime) > 0);
   if (earlier)
     return ['peer-not-running', 'port-blocked', 'peer-frozen', 'peer-not-in-epmd', 'descriptors-exhausted'].map((cause) => possible(cause));
-  // The dialled node would have logged a wrong cookie.
+  // If the peer's log is included, a wrong cookie is less likely: the peer would have logged it.
   const hasSeveralNodes =
     log.all(unableToConnect).some(({ source }) => source !== seen.source) || sourcesOf(peer, seen.source, log).length > 0;
   const isKubernetes = /k8s|kube/i.test(seen.values.word ?? '');
   const mayBeService = isIpv4(host) && !isLoopback(host) && dialledNames(log).size === 1;
   const isAlwaysOne = mayBeService && (serviceRange.test(host) ? isKubernetes || seen.count > 1 : seen.count > 2);
   const headless = possible('service-not-headless');
-  // A misnamed node would also dial the name that it should have.
+  // If the peer also dials this node by its actual name, the names are not the problem.
   const peers = new Set(sourcesOf(peer, seen.source, log));
   const dialsBack = log.all(unableToConnect).some((other) => peers.has(other.source) && mayBe(seen.source, peerOf(other), log));
   const isNameKnown =

@@ -32,7 +32,10 @@ export const tickTimeout: KnownLine = {
   leavesOpen: 'The log does not show why the peer was silent. A gap in the log of the peer at that time means that it was frozen.',
 };
 
-/** In seconds: both ends of a dead link time out within a tick interval, and a node that runs logs a lost peer within an interval of discovery. */
+/**
+ * In seconds. Both ends of a dead link time out within `tickInterval` of each other. A running node logs a lost peer within
+ * `peerReactionSeconds`, about one discovery interval.
+ */
 const tickInterval = 16;
 const reaction = 6;
 
@@ -43,7 +46,7 @@ function timeoutOnPeer(seen: Sighting, log: Log): Sighting | undefined {
     .find(({ source, lastTime }) => peers.includes(source) && Math.abs(elapsed(seen.lastTime, lastTime)) < tickInterval);
 }
 
-/** Empty unless exactly one source can be the peer. */
+/** Returns the peer's own log matches. Empty unless exactly one log source can be the peer. */
 function linesOfPeer(seen: Sighting, log: Log): readonly Sighting[] {
   const [source, another] = sourcesOf(peerOf(seen), seen.source, log);
   return (another === undefined && log.bySource.get(source ?? '')) || [];
@@ -83,7 +86,7 @@ export const overlappingPartitions: KnownLine = {
     if (end === undefined || other === undefined || third !== undefined) return [likely('overlapping-partitions'), ...guesses].map(aimed);
     const now = log.present?.areLinked(end, other) ? ' They are connected again.' : '';
     const conclusion = `The lost connection was between ${end} and ${other}; the disconnects by :global are its effects.${now}`;
-    // Lost packets and a busy link end in a tick timeout, which one of the two would have logged.
+    // Packet loss or an overloaded link would cause a tick timeout, which one of the two ends would have logged.
     const hasBothLogs = [end, other].every((node) => [...log.bySource.keys()].some((source) => mayBe(source, node, log)));
     return [{ ...likely('connection-lost'), conclusion }, ...(hasBothLogs ? [possible('deliberate-disconnect')] : guesses)].map(aimed);
   },
@@ -93,17 +96,20 @@ export const overlappingPartitions: KnownLine = {
       : '`:global` disconnects nodes only after one connection was lost. To learn why that happened, log `{:nodedown, node, info}` after `:net_kernel.monitor_nodes(true, [:nodedown_reason])`.',
 };
 
-/** In seconds: how long the disconnects after one lost connection take, with the skew of the clocks. */
+/** The duration of the `:global` disconnects that follow one lost connection, allowing for clock skew. */
 const cascade = 5;
-/** In seconds: how long a node usually has between SIGTERM and its end. */
+/** The usual time between SIGTERM and a node's exit. */
 const gracePeriod = 30;
 
-/** A bystander logs `requested disconnect from` each end of the lost connection, and that end logs `disconnected` the bystander. */
+/**
+ * Infers the two ends of the lost connection. A third node logs `requested disconnect from` for each end, and that end logs `disconnected`
+ * for the third node.
+ */
 function endsOfLostLink(seen: Sighting, log: Log): readonly string[] {
   const lines = log.all(overlappingPartitions).filter(({ lastTime }) => !(Math.abs(elapsed(seen.lastTime, lastTime)) > cascade));
   const isByEnd = ({ text }: Sighting) => text.includes('disconnected node');
   const ends = new Set(lines.flatMap((line) => (isByEnd(line) ? line.values.self : peerOf(line)) ?? []));
-  // In the log of one end, the other is the only node that it did not disconnect.
+  // With the log of only one end, the other end is the one node that it did not disconnect.
   const rest = log.present?.names.filter((name) => !ends.has(name) && !lines.some((line) => peerOf(line) === name)) ?? [];
   return [...ends, ...(ends.size === 1 && rest.length === 1 && lines.every(isByEnd) ? rest : [])].sort();
 }

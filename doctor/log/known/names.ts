@@ -35,7 +35,7 @@ export const illegalHost: KnownLine = {
 function wrongKindOfName(cause: string, seen: Sighting, log: Log, header?: Sighting): readonly Suspicion[] {
   const failure = near(seen, shellFailure, log, 12);
   if (failure) return [certain('shell-name-kind-differs', header, failure)];
-  // The shell may have attached, and the line be from the server.
+  // Not certain: the shell may have attached successfully, and the line may come from the server.
   const command = near(seen, shellCommand, log, 12);
   return command ? [likely('shell-name-kind-differs', header, command), likely(cause, header)] : [certain(cause, header)];
 }

@@ -1,4 +1,4 @@
-/** Lines in which a node, or what runs it, says why the VM ended or which limit it reached. */
+/** Log lines in which a node or its platform reports why the VM exited, or which limit it reached. */
 import { crashReport, disconnected, largeValue, peerOf, stopping } from '../context';
 import {
   beside,
@@ -17,13 +17,13 @@ import {
 import { mayBe } from '../sources';
 import { elapsed } from '../time';
 
-/** The node that logged `seen` dialled or met a peer afterwards, so it runs again. */
+/** Whether the node that logged `seen` later dialled or connected to a peer, which shows that it has restarted. */
 const runsAgain = (seen: Sighting, log: Log): boolean =>
   (log.bySource.get(seen.source) ?? []).some(
     (other) => other.sequence > seen.sequence && peerOf(other) !== undefined && !log.all(disconnected).includes(other),
   );
 
-/** After a restart the crash is still a fault, but not the proven cause of what fails now. */
+/** Defines a line that reports a fatal error. If the node has since restarted, the crash is only a likely cause of the current failure. */
 const fatal = (cause: string, origin: string, forms: readonly string[]): KnownLine => ({
   origin,
   causes: [cause],
@@ -63,7 +63,7 @@ const startFailed = fatal('application-start-failed', 'OTP: application_controll
 
 const terminated = fatal('application-exited', 'OTP: application_controller.erl', ['application_terminated, <word>,']);
 
-/** Without `terminated`, the application was not permanent, and the VM may still run. */
+/** Unless an `application_terminated` line is nearby, the application was not permanent and the VM may still be running. */
 const exited: KnownLine = {
   origin: 'OTP: application_controller.erl',
   causes: ['application-exited'],
@@ -125,7 +125,7 @@ const systemLimit: KnownLine = {
 
 export const nodeDownLines: readonly KnownLine[] = [...reasons, exited, crashed, noDescriptors, noProcesses, systemLimit];
 
-/** What the log of the peer says about why the dialling in `seen` fails. A stop counts only if the failure `lasts`. */
+/** Searches the peer's log for why the connection attempt in `seen` fails. A SIGTERM counts only if the failure persists (`lasts`). */
 export function whyPeerIsDown(seen: Sighting, log: Log, lasts: boolean): readonly Suspicion[] {
   const peer = peerOf(seen);
   const namesNoNode = (source: string) => log.bySource.get(source)?.every((other) => !peerOf(other) && !other.values.self);

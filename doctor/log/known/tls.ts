@@ -1,4 +1,4 @@
-/** Alerts of `:ssl`. HTTPS listeners and clients log the same ones, so each needs a sign that it is about distribution. */
+/** Recognizes `:ssl` alerts. HTTPS listeners and clients log the same ones, so each needs evidence that it concerns distribution. */
 import { httpsListener, tlsAlert } from '../context';
 import { type KnownLine, type Log, likely, type Sighting, type Suspicion, suspicionsOf } from '../log-line';
 import { elapsed } from '../time';
@@ -12,7 +12,7 @@ export const plainHandshake: KnownLine = {
     log.all(httpsListener).some(({ source }) => source === seen.source) ? [] : [likely('tls-distribution-mismatch')],
 };
 
-/** The alerts that were logged together with a failed connection. */
+/** Suspects a TLS mismatch if a TLS alert accompanies the failed connection. */
 export function tlsCauses(failure: Sighting, log: Log): readonly Suspicion[] {
   const isTogether = (alert: Sighting) => {
     const seconds = Math.abs(elapsed(alert.lastTime, failure.lastTime));
