@@ -82,6 +82,15 @@ test('a run can be cancelled before and after its first result, and a reload kee
   assert.equal(await cancel.count(), 0);
 });
 
+test('a failure offers the assistant only in an editor with a chat', async () => {
+  const { page, tell, asked } = await open(shown(twoLeaders()));
+  const button = page.getByRole('button', { name: 'Investigate with the assistant' });
+  await tell({ type: 'run-status', hasChat: true });
+  await Promise.all([asked('ask-assistant'), button.click()]);
+  await tell({ type: 'run-status', hasChat: false });
+  await button.waitFor({ state: 'detached' });
+});
+
 test('a drill that checked nothing offers to explore, unless it has', async () => {
   const survived = (more = {}) => ({ ...shown(twoLeaders()), item: '', picture: { ...draw(twoLeaders()), status: 'survived', ...more } });
   const { page, tell, asked } = await open(survived());
