@@ -44,13 +44,14 @@ async function takeChatInput(): Promise<string> {
   return clipboard();
 }
 
-async function assertNotOffered(file: string, call: string): Promise<void> {
+async function goToFinding(file: string): Promise<void> {
   await workbench.open(file);
-  await workbench.underlined('warning').or(workbench.underlined('error')).first().waitFor();
-  await workbench
-    .line(call)
-    .getByText(call.split(/[.(]/)[1] ?? '')
-    .click();
+  // The underline lies behind the text, and the cursor may cover it too.
+  await workbench.underlined('warning').or(workbench.underlined('error')).first().click({ force: true });
+}
+
+async function assertNotOffered(file: string): Promise<void> {
+  await goToFinding(file);
   await workbench.bulb().click();
   const menu = workbench.page.locator('.action-widget');
   await menu.getByText('for this line').first().waitFor();
@@ -62,9 +63,7 @@ let prompt = '';
 
 step('the light bulb fills in the finding, its masked code and the method, and does not send them', async () => {
   await workbench.page.context().grantPermissions(['clipboard-read', 'clipboard-write']);
-  await workbench.open('gossip.ex');
-  await workbench.underlined('error').waitFor();
-  await workbench.line('binary_to_term').getByText('binary_to_term').click();
+  await goToFinding('gossip.ex');
   await workbench.quickFix(title);
   prompt = await takeChatInput();
   for (const part of ['lib/gossip.ex:5: [unsafe-binary-to-term]', '````elixir', ':erlang.binary_to_term(packet)', shortMethod])
@@ -72,7 +71,7 @@ step('the light bulb fills in the finding, its masked code and the method, and d
   assert.doesNotMatch(prompt, /hunter2|\s[#@]\w/);
 });
 
-step('a finding with a fix does not offer it', () => assertNotOffered('tally.ex', ':ets.insert(:votes, {key, count'));
+step('a finding with a fix does not offer it', () => assertNotOffered('tally.ex'));
 
 step('the page of a failure hands over its file and steps', async () => {
   await workbench.page.getByRole('tab', { name: /^Testing/ }).click();
@@ -96,7 +95,7 @@ step('without a chat it is absent, and the palette copies the same prompt', asyn
   writeProject({ '.vscode/settings.json': JSON.stringify({ 'chat.disableAIFeatures': true }) }, folder);
   await shown().getByRole('button', { name: title }).waitFor({ state: 'detached' });
   await workbench.run('View: Close All Editors');
-  await assertNotOffered('gossip.ex', ':erlang.binary_to_term');
+  await assertNotOffered('gossip.ex');
   await workbench.run('Netsplit: Copy the Prompt');
   await workbench.messages().filter({ hasText: 'Copied the prompt for unsafe-binary-to-term' }).waitFor();
   assert.equal(await clipboard(), prompt);
