@@ -58,22 +58,11 @@ function leadersOver(events: readonly DrillEvent[]) {
 }
 
 describe('drills', { concurrency: 2 }, () => {
-  test('an election without a quorum has two leaders in a 3 | 2 split, and one after the suggestion is applied', async () => {
+  test('the election has one leader in a 3 | 2 split after the suggestion is applied', async () => {
     const cwd = temporaryDirectory();
     cpSync('examples/election', cwd, { recursive: true });
 
-    const split = await drill(cwd, 1, 'test/netsplit/election.drill.exs', '--scenario', 'cut');
-    assert.equal(split.findings.length, 1);
-    assert.match(split.findings[0].message, /leader/);
-    const [during] = leadersOver(split.events.get('cut') ?? []);
-    assert.deepEqual(
-      during?.sides.map((side) => [side.length, side.filter((label) => during.leaders.includes(label)).length]),
-      [
-        [2, 1],
-        [3, 1],
-      ],
-    );
-
+    // mcp.test.ts drills the unedited example.
     const checked = await netsplit(cwd, 1, 'check');
     const [, place = ''] = /^(\S+:\d+):\d+: warning\[election-without-quorum\].*\n$/.exec(checked) ?? assert.fail(checked);
     assert.ok(readFileSync('README.md', 'utf8').includes(`netsplit check --apply-suggestion ${place} `));

@@ -111,8 +111,11 @@ test('from the prompt to a verified fix of examples/election', async (t) => {
 
   const run = { files: ['test/netsplit/election.drill.exs'], scenarios: ['cut'], offline: true };
   const { text: failure } = await tool('drill')(run);
-  assert.match(failure, /error\[drill-invariant-broken\] .*leader.+\n1 finding\./s);
-  const [, place = ''] = /Possible cause: election-without-quorum at (\S+);/.exec(failure) ?? assert.fail(failure);
+  assert.match(
+    failure,
+    /error\[drill-invariant-broken\] .+"leader" is true on nodes \w and \w at the same time.+\w and \w are cut off.+\n1 finding\./s,
+  );
+  const [, place = ''] = /Possible cause: (\S+) \(election-without-quorum\)/.exec(failure) ?? assert.fail(failure);
   assert.match((await tool('check')({})).text, /election-without-quorum.+\n {2}Suggestion: /);
   // An assistant would make this edit with its own tools.
   assert.equal((await netsplit(['check', '--apply-suggestion', place], { cwd })).status, 0);

@@ -1,6 +1,6 @@
 /** What the tool `drill` answers, from the JSON of `netsplit drill`. */
 import { shortened } from '../../../core/text/words';
-import type { DrillFailure, DrillResult, DrillStep, PossibleCause } from '../../../lab/drill/result';
+import type { DrillFailure, DrillResult, DrillStep } from '../../../lab/drill/result';
 import type { Place } from '../../../lab/history/place';
 import type { ScriptCall } from '../../../lab/history/script';
 import { withoutMiddle } from '../lab/text';
@@ -10,7 +10,6 @@ import { capped, findingsAndSummary, type JsonLab, most } from './lab-answer';
 export type JsonDrillFailure = Omit<DrillFailure, 'place' | 'steps' | 'possibleCauses'> &
   Place & {
     readonly steps: readonly (Omit<DrillStep, 'place'> & Partial<Place>)[];
-    readonly possibleCauses?: readonly (Omit<PossibleCause, 'place'> & Place)[];
   };
 
 interface JsonDrills extends JsonLab<{ readonly drill: JsonDrillFailure }> {
@@ -42,7 +41,7 @@ export function drillAnswer(report: JsonDrills, notes: string): string {
   return printableLines([...lines, ...capped(summaries, most.lines)].join('\n'));
 }
 
-export function drillDetails({ scenario, runs, steps, details, possibleCauses = [] }: JsonDrillFailure): readonly string[] {
+export function drillDetails({ scenario, runs, steps, details }: JsonDrillFailure): readonly string[] {
   const lines = steps.map(
     ({ at, node, text, path, line }) => `${(at / 1000).toFixed(1)}s ${node ? `${node}: ` : ''}${text}${path ? ` ${path}:${line}` : ''}`,
   );
@@ -50,6 +49,5 @@ export function drillDetails({ scenario, runs, steps, details, possibleCauses = 
     `In ${scenario}, ${runs.failed} of ${runs.of} runs:`,
     ...withoutMiddle(lines, most.steps, String),
     ...capped(details, most.lines),
-    ...possibleCauses.map(({ rule, path, line }) => `Possible cause: ${rule} at ${path}:${line}; see \`check\`.`),
   ];
 }
