@@ -1,4 +1,4 @@
-/** The action's inputs, and GitHub's limits. test/action runs its steps. */
+/** Tests the GitHub Action's input parsing and its handling of GitHub's output limits. test/action runs its steps. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { annotationsOf } from '../../cli/src/action/annotations';
@@ -19,7 +19,7 @@ test('arguments are quoted as in a shell, and nothing is expanded', () => {
   ]);
 });
 
-test('a wrong input is named, with what to do', () => {
+test('an invalid action input throws an error that explains the problem', () => {
   const cases: readonly (readonly [Texts, RegExp])[] = [
     [{ race: 'yes' }, /`race`: it must be one of true, false; got `yes`/],
     [{ cache: 'on' }, /`cache`/],
@@ -46,7 +46,7 @@ test('ten annotations of each level are shown, and no command crowds out another
   assert.deepEqual([shown.length, leftOut, shown.includes('::error c')], [20, 41, true]);
 });
 
-test('the summary stays below 1 MiB, keeps the totals and says what it left out', () => {
+test('the job summary stays below 1 MiB, keeps the totals and notes what was omitted', () => {
   const results = (['check', 'race', 'drill'] as const).map((name) =>
     resultOf(name, `${`| ${'語'.repeat(99)} |\n`.repeat(9000)}9000 errors.\n`),
   );
@@ -56,7 +56,7 @@ test('the summary stays below 1 MiB, keeps the totals and says what it left out'
   assert.match(summary, /41 annotations left out/);
 });
 
-test('a long report of check is cut at its start, because its errors come last', () => {
+test('a long `check` report is truncated at the start, because its errors come last', () => {
   const report = `${'info[a] lib/a.ex:1:1\n'.repeat(9000)}warning[b]\nerror[c]\n1 error.\n`;
   const summary = summaryOf([resultOf('check', report)], { folder: '', warning: undefined }, 0);
   assert.match(summary, /```text\s+\S+ lines left out[^`]+warning\[b\]\nerror\[c\]\n1 error\.\n```/);

@@ -1,4 +1,4 @@
-/** A run with the cache reports what a run without it does, and lints only what a change can affect. */
+/** A cached run must report the same findings as an uncached one, and lint only the files that a change can affect. */
 import assert from 'node:assert/strict';
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import path from 'node:path';
@@ -31,14 +31,14 @@ for (const [name, original, rounds] of [
   ['examples/inventory', filesOf('examples/inventory'), 15],
   ['examples/tickets', filesOf('examples/tickets'), 25],
 ] as const) {
-  test(`random changes to ${name}: each run with the cache is like one without`, async (t) => {
+  test(`random changes to ${name}: cached and uncached runs give the same report`, async (t) => {
     const [cwd, home, random] = [directory(t, {}), directory(t, {}), randomFrom(name.length)];
     const change = changingProject(cwd, original, random);
     const done: string[] = [];
     const reports = new Set<string>();
     let [withCache, without] = [0, 0];
     for (let round = 0; round < rounds; round++) {
-      // A run of some files must leave nothing stale for the others.
+      // Sometimes check only lib/: a partial run must not leave stale cache entries for the other files.
       const run = { cwd, paths: random(5) === 0 ? ['lib'] : ['.'], strict: random(10) > 0, suggesting: random(4) === 0 };
       const [cached, cold] = [await check({ ...run, home }), await check(run)];
       assert.deepEqual(cached.report, cold.report, done.join('\n'));
@@ -52,7 +52,10 @@ for (const [name, original, rounds] of [
   });
 }
 
-/** Returns the files that are linted after a change, and whether the cache is cleared before the commit. */
+/**
+ * Warms the cache and returns a function that changes files and checks again.
+ * That function returns whether lib/updates.ex was linted again, and whether `told-before-commit` was reported.
+ */
 async function editing(t: TestContext, texts: Record<string, string>) {
   const [cwd, home] = [directory(t, { 'mix.exs': mix, ...texts }), directory(t, {})];
   await check({ cwd, home });
@@ -64,8 +67,8 @@ async function editing(t: TestContext, texts: Record<string, string>) {
   };
 }
 
-test('a file is linted again only if something that it read has changed', async (t) => {
-  // With two clauses it is no wrapper: a finding at a wrapper depends on all of its file.
+test('a cached file is linted again only if code that it depends on has changed', async (t) => {
+  // A second clause keeps the function from being a wrapper: a finding at a wrapper depends on the wrapper's whole file.
   const clauses = clearing.replace('def changed', 'def changed(nil), do: :ok\n  def changed');
   const after = await editing(t, { 'lib/prices.ex': clauses, 'lib/updates.ex': inTransaction });
   const more = `${clauses}defmodule Shop.Taxes do\n  def rate, do: 1\nend\n`;
@@ -78,14 +81,14 @@ test('a file is linted again only if something that it read has changed', async 
   assert.equal((await after({ 'lib/prices.ex': clearing.replace('del', 'get') }))[1], false);
 });
 
-test('a change to a macro reaches the files that use it, if it changes what they get', async (t) => {
+test('editing a macro invalidates the cache only if the injected code changes', async (t) => {
   const after = await editing(t, { 'lib/base.ex': macro('import Enum'), 'lib/prices.ex': clearing, 'lib/updates.ex': inTransaction });
   assert.deepEqual(await after({ 'lib/base.ex': `# Shared.\n${macro('import Enum')}` }), [false, true]);
   assert.equal((await after({ 'lib/base.ex': macro('alias Shop.Cachex') }))[1], false);
   assert.deepEqual(await after({ 'lib/base.ex': macro('import Enum') }), [true, true]);
 });
 
-test('a finding does not depend on which file was linted first, where two modules import functions of one name', async (t) => {
+test('findings do not depend on lint order when two modules import functions with the same name', async (t) => {
   const counterIn = (name: string, stored: string) => ({
     [`lib/${name}_store.ex`]: `defmodule ${name}.Backend do
   def store(key, value), do: ${stored}
@@ -108,7 +111,7 @@ end`,
   );
 });
 
-test('a run over more projects than the cache keeps finds them all in it', async (t) => {
+test('a run over more projects than the cache limit evicts none of them', async (t) => {
   const projects = Array.from({ length: 34 }, (_, at) => [
     [`app${at}/mix.exs`, mix],
     [`app${at}/lib/a.ex`, elapsed],

@@ -1,4 +1,4 @@
-/** Which recorded wall-clock times may move to the monotonic clock, and which checks of them are warnings. */
+/** Tests when a stored wall-clock time may be switched to the monotonic clock, and the severity of findings on it. */
 
 import assert from 'node:assert/strict';
 import test from 'node:test';
@@ -90,10 +90,11 @@ const cases: readonly (readonly [title: string, severities: readonly string[], m
 ];
 
 for (const [title, severities, name, code, caller] of cases) {
-  test(`a recorded time: ${title}`, () => assert.deepEqual(check(name, code, caller).severities, severities));
+  test(`severity of findings on a stored wall-clock time: ${title}`, () =>
+    assert.deepEqual(check(name, code, caller).severities, severities));
 }
 
-test('a time that leaves its module gets no edit', () => {
+test('a timestamp that escapes its module gets no suggestion', () => {
   const escaping = cases.filter(([title]) => /^(?:passed to|sent to|in a reply that another)/.test(title));
   assert.equal(escaping.length, 7);
   for (const [title, , name, code, caller] of escaping) assert.deepEqual(check(name, code, caller).results, [], title);
@@ -107,11 +108,11 @@ for (const [title, code, caller] of [
   ['in a map that callers hold', `def new, do: %{at: DateTime.utc_now()}\n${age}`],
   ['also set by a call', `def new, do: %{at: DateTime.utc_now()}\ndef touch(job), do: Map.put(job, :at, DateTime.utc_now())\n${age}`],
 ] as const) {
-  test(`a date gets no monotonic edit: ${title}`, () =>
+  test(`a DateTime gets no monotonic-clock suggestion: ${title}`, () =>
     assert.deepEqual(check('Job', code, caller), { severities: ['info'], results: [] }));
 }
 
-test('a table that another module reads keeps its clock', () => {
+test('no suggestion changes the clock of an ETS table that another module reads', () => {
   assert.equal(check('Prices', cache('at')).results.length, 1);
   assert.deepEqual(
     check('Prices', cache('at'), ':ets.lookup(:table, x)').results.filter((text) => !text.includes(`at: ${now}`)),
@@ -119,7 +120,7 @@ test('a table that another module reads keeps its clock', () => {
   );
 });
 
-test('a date that a public function returns stays a date', () => {
+test('a timestamp that a public function returns gets no suggestion', () => {
   assert.deepEqual(check('Pause', pause).results, []);
 });
 
@@ -132,7 +133,7 @@ test('a field of the same name in a published record neither hides the finding n
 
 const valid = `def valid?(lease), do: ${now} < lease.expiry`;
 
-test('a lease that its caller only holds is local', () => {
+test('a lease that the caller only passes back counts as local: a warning, with a suggestion', () => {
   const { severities, results } = check('Lease', `def grant(ttl), do: %{expiry: ${now} + ttl}\n${valid}`, 'Lease.valid?(Lease.grant(x))');
   assert.deepEqual(severities, ['warning']);
   assert.doesNotMatch(results[0] ?? 'os_time', /os_time/);
@@ -144,7 +145,7 @@ for (const [title, code] of Object.entries({
   'read through a function value': 'def held?(read), do: valid?(read.())',
   'signed, and checked twice': `def grant, do: Crypto.sign(%{expiry: ${now} + 5})\ndef over?(lease), do: ${now} >= lease.expiry`,
 })) {
-  test(`a lease is shared: ${title}`, () => {
+  test(`a lease counts as shared (info, no suggestion) when ${title}`, () => {
     const { severities, results } = check('Lease', `${code}\n${valid}`);
     assert.deepEqual(severities, ['info']);
     assert.deepEqual(results, []);
@@ -170,7 +171,7 @@ const rows = (extra: string) => `
   ${extra}`;
 const sweep = (table: string, spec: string) => `def sweep, do: :ets.select_delete(${table}, ${spec})`;
 
-test('a time whose uses are all traced gets the edit', () => {
+test('a timestamp whose uses are all traced gets a suggestion that replaces the wall clock', () => {
   for (const code of [quotes(''), rows(''), rows(sweep(':rows', `[{{:_, :"$1"}, [{:<, :"$1", ${now}}], [true]}]`))])
     assert.doesNotMatch(check('Prices', code).results[0] ?? 'os_time', /os_time|utc_now/, code);
 });
@@ -192,11 +193,11 @@ const otherUses: Readonly<Record<string, readonly [code: string, caller?: string
 };
 
 for (const [title, [code, caller]] of Object.entries(otherUses)) {
-  test(`another use withholds the edit: ${title}`, () =>
+  test(`an untraceable use of a timestamp prevents the suggestion: ${title}`, () =>
     assert.deepEqual(check('Prices', code, caller), { severities: ['info'], results: [] }));
 }
 
-test('a persistent term that another module reads keeps its clock', () => {
+test('a timestamp in a persistent term that another module reads gets no suggestion', () => {
   const code = pause.replace(/def status.*/, '');
   assert.equal(check('Pause', code, ':persistent_term.get(:other)').results.length, 1);
   assert.deepEqual(check('Pause', code, ':persistent_term.get(:pause)').results, []);

@@ -32,7 +32,7 @@ test('every drill template belongs to a recipe', () => {
   assert.deepEqual(unused, []);
 });
 
-test('each drill file parses, checks something, says what is not promised, and calls only functions of its code', () => {
+test('each generated drill file parses, has a check and a "Not promised" note, and calls only generated functions that exist', () => {
   for (const { option, kind } of drilled) {
     const name = `${option} ${kind}`;
     const { files } = codeOf(option, kind, 'Seat holds', shop);
@@ -61,14 +61,14 @@ test('each drill file parses, checks something, says what is not promised, and c
   }
 });
 
-test('a drill file that the user has changed is kept, and does not hold back the code', async () => {
+test('a drill file edited by the user is kept and causes no conflict', async () => {
   const changes = await changesFor(codeOf('gossip', 'other', 'Seat holds', shop), async (file) =>
     file === path ? '# Mine.\n' : undefined,
   );
   assert.deepEqual([changes.differing.map((file) => file.path), changes.edited, conflictIn(changes)], [[path], [], undefined]);
 });
 
-test('a saved decision has the command of its drill file', () => {
+test('a saved decision includes the command that runs its drill file', () => {
   const document = documentMarkdown(reportOf(decide({ kind: 'inventory', name: 'Seat holds', runs: ['none'] }), shop));
   assert.ok(document.includes(`\`netsplit drill ${path}\``));
   assert.doesNotMatch(document, /NETSPLIT_NODES/);

@@ -1,4 +1,4 @@
-/** Which code each pair of a kind and an option gets. */
+/** Pins the code template that is generated for each combination of kind and option. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { codeFor } from '../../design/code/code';
@@ -23,8 +23,9 @@ const lock = {
 };
 
 /**
- * The first module of each pair, as its template in design/code. `none` is a sentence instead of code, and `+ note` is general code that says what
- * it leaves to the user. Before you add a pair, read its template against the pair's sentence and steps.
+ * For each kind and option, the design/code template of the first generated module. `none` means an explanation instead of code, and `+
+ * note` means generic code with a note on what the user must add. Before adding a pair, check its template against the pair's description
+ * and steps.
  */
 const expected: Record<KindId, Record<string, string>> = {
   inventory: {
@@ -319,7 +320,7 @@ function codeOfPair(kind: KindId, option: string, answers: Decision['situation']
 }
 
 for (const kind of Object.keys(kinds) as KindId[])
-  test(`each option for ${kind} gets the code that was checked for it`, () => {
+  test(`each option for ${kind} generates the expected template`, () => {
     const actual = Object.fromEntries(Object.keys(kinds[kind].fits).map((option) => [option, codeOfPair(kind, option)]));
     assert.deepEqual(actual, expected[kind]);
   });
@@ -335,7 +336,7 @@ test('answers that change the design change the code', () => {
   assert.equal(codeOfPair('messaging', 'stored-messages', { network: 'none' }), 'postgres/notified');
 });
 
-test('a project with only a key-value store gets no SQL, unless the option brings Postgres along', () => {
+test('a project with only a key-value store gets no SQL, unless the option itself adds Postgres', () => {
   for (const [kind, option] of [
     ['last-seen', 'batches'],
     ['entity', 'local-process'],
@@ -345,7 +346,7 @@ test('a project with only a key-value store gets no SQL, unless the option bring
   assert.equal(codeOfPair('counter', 'postgres', { runs: ['store'] }), 'postgres/totals');
 });
 
-test('Partisan has TLS exactly where others can reach the nodes', () => {
+test('Partisan is configured with TLS on an open network, but not on a private one', () => {
   for (const network of ['private', 'open']) {
     const { configuration } = codeFor(decide({ kind: 'cluster', nodes: 120, network }), { dependencies: [], files: new Map() });
     const settings = configuration.map(({ text }) => text).join('');
@@ -354,7 +355,7 @@ test('Partisan has TLS exactly where others can reach the nodes', () => {
   }
 });
 
-test('the kind that is named in the place of a starting point generates that code', () => {
+test("the kind that a limit's `instead` text refers to generates the same template", () => {
   for (const kind of Object.keys(kinds) as KindId[])
     for (const [option, template] of Object.entries(expected[kind])) {
       const limit = limitOf(kind, option as OptionId);

@@ -1,4 +1,4 @@
-/** Generated code in projects that have some of its parts already, or lack what it needs. */
+/** Tests code generation in projects that already have part of the setup, or lack its prerequisites. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { codeFor, codeOf } from '../../design/code/code';
@@ -87,7 +87,7 @@ test('generating again changes nothing, for every recipe, and files keep their C
     }
 });
 
-test('edits that were left out the first time are the same when they are applied later', async () => {
+test('generating again after the edits to existing files were skipped produces the same edits', async () => {
   for (const files of [phoenix, plain, { 'mix.exs': mix('', '') }])
     for (const [option, kind] of everyRecipe) {
       const first = await generate(files, option, kind);
@@ -95,7 +95,7 @@ test('edits that were left out the first time are the same when they are applied
     }
 });
 
-test('every option that a user can pick for a kind gives code, or says why there is none', async () => {
+test('every alternative option of a kind generates code or explains why not', async () => {
   const project = await factsOf(phoenix);
   for (const kind of Object.keys(kinds))
     for (const { option } of decide({ kind }).others) {
@@ -104,7 +104,7 @@ test('every option that a user can pick for a kind gives code, or says why there
     }
 });
 
-test('a migration comes after the newest one, and no earlier than now', async () => {
+test("a new migration's version is later than the newest one, and no earlier than now", async () => {
   for (const [newest, expected] of [
     ['20260901000000', '20261005120000'],
     ['20261005120000', '20261005120001'],
@@ -117,7 +117,7 @@ test('a migration comes after the newest one, and no earlier than now', async ()
   }
 });
 
-test('the code uses the repo, its folder and the PubSub under the names that the project gave them', async () => {
+test("generated code uses the project's own repo name, migrations folder and PubSub name", async () => {
   const { code, text } = await generate(
     {
       ...phoenix,
@@ -132,7 +132,7 @@ test('the code uses the repo, its folder and the PubSub under the names that the
   assert.deepEqual([code.children, code.dependencies], [[], []]);
 });
 
-test('Oban is added with its queue, and is off in tests', async () => {
+test('Oban is added with its queue, and with manual testing mode in tests', async () => {
   const { text, code } = await generate(phoenix, 'oban', 'job');
   assert.match(text('config/config.exs'), /queues: \[default: 10\][\s\S]*\n\n# Last\.\nimport_config/);
   assert.match(text('config/test.exs'), /^config :shop, Oban, testing: :manual$/m);
@@ -165,7 +165,7 @@ test('an Oban that is configured gets the queue, Lifeline and the cron entry, an
   assert.deepEqual((await generate(after, 'oban', 'job')).after, after);
 });
 
-test('a crontab is extended where it stands, and what is computed gets a note', async () => {
+test('an existing crontab is extended in place, and computed queues get a note', async () => {
   const runtime = `import Config
 config(:shop, Oban,
   queues: queues,
@@ -179,7 +179,7 @@ config(:shop, Oban,
   assert.match(notes, /Add `default: 10` to `queues:` of Oban in config\/runtime\.exs/);
 });
 
-test('an Oban with options of its own, also below another supervisor, gets a note and no unused settings', async () => {
+test('Oban started with inline options under another supervisor gets a note and no config changes', async () => {
   const files = {
     ...withOban('', 'Shop.Jobs'),
     'lib/shop/jobs.ex': 'defmodule Shop.Jobs do\n  def init(_), do: Supervisor.init([{Oban, repo: Shop.Repo}], [])\nend\n',
@@ -202,7 +202,7 @@ test('Oban that is only listed in mix.exs is set up in full', async () => {
   assert.match(text('lib/shop/application.ex'), /\{Oban, /);
 });
 
-test('any other sign of Oban means no migration and no second instance', async () => {
+test('existing use of Oban (lock file, config, module or migration) prevents a new migration and a second instance', async () => {
   const signs: readonly Files[] = [
     { 'mix.lock': '%{"oban": {:hex, :oban, "2.19.0", "a"}}' },
     { 'config/config.exs': config('config :shop, Oban, repo: Shop.Repo\n') },
@@ -224,12 +224,12 @@ test('any other sign of Oban means no migration and no second instance', async (
   assert.equal(migrationsOf(bank.code).length, 1);
 });
 
-test('the first run is completed after the user has listed Oban by hand', async () => {
+test('generating again completes the Oban setup after the user has added only the dependency', async () => {
   const first = await generate(phoenix, 'oban', 'job');
   assert.deepEqual((await generate({ ...first.after, ...phoenix, 'mix.exs': first.text('mix.exs') }, 'oban', 'job')).after, first.after);
 });
 
-test('a facade of Oban is called and extended, unless that would replace its own lists', async () => {
+test('a `use Oban` module is called and its config extended, unless that would override its inline queues', async () => {
   const files = { ...withOban('config :shop, Shop.Queue, repo: Shop.Repo, queues: [mail: 5]\n', 'Shop.Queue'), ...obanMigration };
   const { code, text } = await generate({ ...files, 'lib/shop/queue.ex': facade() }, 'oban', 'job');
   assert.deepEqual(code.files.map(({ path }) => path).sort(), ['config/config.exs', 'lib/shop/mail.ex']);
@@ -246,7 +246,7 @@ test('a facade of Oban is called and extended, unless that would replace its own
   assert.match(kept.notes, /`Shop\.Queue` is started with options .* the queue `default: 10`/);
 });
 
-test('the code calls a named Oban by its name, wherever that is given', async () => {
+test('generated code passes a custom Oban instance name, or adds a note if the name is computed', async () => {
   const helper = withOban('', '{Oban, options()}');
   for (const files of [
     withOban('config :shop, Oban, name: Shop.Jobs, repo: Shop.Repo\n'),
@@ -265,7 +265,7 @@ test('the code calls a named Oban by its name, wherever that is given', async ()
     assert.match((await generate(withOban('', child), 'oban', 'job')).notes, /pass that name as the first argument/);
 });
 
-test('Oban under another key is extended there, and what is started is not listed to be started', async () => {
+test('Oban config under a custom key is extended in place, and children already started are not listed again', async () => {
   const files = withOban('config :shop, :jobs, repo: Shop.Repo, queues: [mail: 5]\n', '{Oban, Application.fetch_env!(:shop, :jobs)}');
   const { code, text } = await generate(files, 'oban', 'job');
   assert.match(text('config/config.exs'), /:jobs,\n.*\n {2}queues: \[mail: 5, default: 10\]/);
@@ -274,7 +274,7 @@ test('Oban under another key is extended there, and what is started is not liste
     assert.deepEqual((await generate((await generate(phoenix, option, kind)).after, option, kind)).code.children ?? [], [], option);
 });
 
-test('the leader on Oban needs the release in which a deposed leader steps down', async () => {
+test('the Oban leader recipe asks for 2.23.1, in which a deposed leader steps down', async () => {
   const locking = (version: string) => ({
     ...phoenix,
     'mix.exs': mix(`${phoenixDeps}, {:oban, "~> 2.20"}`),
@@ -284,14 +284,14 @@ test('the leader on Oban needs the release in which a deposed leader steps down'
   assert.doesNotMatch((await generate(locking('2.23.1'), 'oban', 'leader')).notes, /2\.23\.1/);
 });
 
-test('on MySQL, the requirement of Oban has its engine', async () => {
+test('on MySQL, Oban ~> 2.19 is required for its MySQL engine', async () => {
   const deps = '{:ecto_sql, "~> 3.10"}, {:myxql, ">= 0.0.0"}';
   const old = { 'mix.exs': mix(`${deps}, {:oban, "~> 2.18"}`), 'mix.lock': '%{"oban": {:hex, :oban, "2.18.3", "a"}}' };
   for (const files of [{ 'mix.exs': mix(deps) }, old])
     assert.match((await generate({ ...phoenix, ...files }, 'oban', 'job')).text('mix.exs'), /\{:oban, "~> 2\.19"\}/);
 });
 
-test('any sign of FunWithFlags means no migration and no settings', async () => {
+test('existing use of FunWithFlags prevents a new migration and config', async () => {
   for (const sign of [
     { 'mix.lock': '%{"fun_with_flags": {:hex, :fun_with_flags, "1.13.0", "a"}}' },
     { 'config/prod.exs': 'import Config\nconfig :fun_with_flags, :redis, "redis://cache"\n' },
@@ -303,7 +303,7 @@ test('any sign of FunWithFlags means no migration and no settings', async () => 
   }
 });
 
-test('a setting that the project has is kept with a note; a comment or a longer name is no setting', async () => {
+test('an existing config key is kept with a note; comments and similar keys do not count as existing', async () => {
   const own = await generate({ ...phoenix, 'config/prod.exs': 'import Config\nconfig :ra,\n  data_dir: ~c"/data"\n' }, 'ra', 'other');
   assert.doesNotMatch(own.text('config/runtime.exs'), /^config :ra/m);
   assert.match(own.notes, /config\/prod\.exs already has `config :ra, :data_dir`/);
@@ -311,7 +311,7 @@ test('a setting that the project has is kept with a note; a comment or a longer 
   assert.match((await generate({ ...phoenix, 'config/runtime.exs': other }, 'ra', 'other')).text('config/runtime.exs'), /RA_DATA_DIR/);
 });
 
-test('outside Phoenix, the PubSub and the repo that the code needs come with it', async () => {
+test('without Phoenix, the PubSub and repo that the code needs are generated too', async () => {
   const cache = await generate(plain, 'pubsub-cache', 'cache');
   assert.match(cache.text(application), /\{Phoenix\.PubSub, name: Shop\.PubSub\},\n {6}Shop\.Mail\n/);
   const { text } = await generate(plain, 'oban', 'job');
@@ -325,7 +325,7 @@ test('outside Phoenix, the PubSub and the repo that the code needs come with it'
   assert.match(text('config/runtime.exs'), /DATABASE_URL/);
 });
 
-test('Jason comes with code that stores JSON, unless Postgrex has a library for it', async () => {
+test('Jason is added for code that stores JSON, unless Postgrex has a JSON library configured', async () => {
   const addsJason = async (files: Files, kind: string) =>
     (await generate(files, 'postgres', kind)).code.dependencies.some(({ name }) => name === 'jason');
   for (const kind of ['data', 'cache', 'last-seen', 'measurements']) assert.ok(await addsJason(plain, kind), kind);
@@ -356,7 +356,7 @@ test('a project on another database gets no code for PostgreSQL', async () => {
   assert.deepEqual(migrationsOf(flags.code), []);
 });
 
-test('a package that is too old is named, and its requirement is raised', async () => {
+test('a dependency that is too old gets a note and a higher version requirement', async () => {
   for (const [requirement, locked, isTooOld] of [
     ['~> 3.6', undefined, true],
     ['~> 4.0', '4.0.0', true],
@@ -385,7 +385,7 @@ test('the root of an umbrella gets no code; an application in it uses the shared
   );
 });
 
-test('children go after what they need and before the server, in every usual shape of list', () => {
+test('supervisor children are inserted after their dependencies and before the endpoint, for common list shapes', () => {
   const start = (body: string) => `def start(_, _) do\n  ${body}\n  Supervisor.start_link(children, [])\nend\n`;
   for (const [before, after] of [
     ['children = []', 'children = [\n    New\n  ]'],
@@ -414,7 +414,7 @@ test('children go after what they need and before the server, in every usual sha
   assert.equal(withChildren('def start(_, _), do: Shop.Tree.start_link()', ['New'], []), undefined);
 });
 
-test('a design for five nodes is tested on five, cut 3 | 2', async () => {
+test('a five-node design generates a partition test with five nodes, cut 3 | 2', async () => {
   for (const [option, kind] of [
     ['ra', 'inventory'],
     ['delta-crdt', 'cart'],
@@ -427,7 +427,7 @@ test('a design for five nodes is tested on five, cut 3 | 2', async () => {
   }
 });
 
-test('every recipe refers to the same modules, whatever the project, its repo and the design are called', () => {
+test('module references in every recipe resolve correctly whatever the project, repo and design are named', () => {
   const references = (text: string) =>
     withoutAliases(masked(text).replaceAll('__MODULE__', 'Self')).match(/(?<![\w.:])[A-Z]\w*(?:\.[A-Z]\w*)*/g) ?? [];
   const of = (option: OptionId, kind: string, module: string, repo: string, name: string) =>
@@ -449,7 +449,7 @@ test('every recipe refers to the same modules, whatever the project, its repo an
   }
 });
 
-test('code is refused where the project has its module or its table elsewhere', async () => {
+test('generation is refused if the module or table already exists elsewhere in the project', async () => {
   const refused = async (more: Files, name = 'orders') =>
     codeOf('postgres', 'inventory', name, await factsOf({ ...phoenix, ...more })).refused;
   const migrations = (...bodies: readonly string[]) =>
@@ -479,7 +479,7 @@ test('code is refused where the project has its module or its table elsewhere', 
     assert.equal(await refused(files), undefined, JSON.stringify(files));
 });
 
-test('the notes name a collision, and code that was generated before is none', async () => {
+test('a name collision gets a note, and previously generated code is not a collision', async () => {
   for (const path of ['lib/shop/mail.ex', 'lib/shop/contexts/mail.ex'])
     assert.match((await generate({ ...phoenix, [path]: 'defmodule Shop.Mail do\nend\n' }, 'postgres', 'other')).notes, /another name/);
   for (const files of [phoenix, { 'mix.exs': mix('', '') }])
@@ -490,7 +490,7 @@ test('the notes name a collision, and code that was generated before is none', a
     }
 });
 
-test('a name is transliterated, and a note says when letters are lost', async () => {
+test('design names are transliterated into module names, with a note if letters are lost', async () => {
   const project = await factsOf(phoenix);
   for (const [name, module, isNoted] of [
     ['Größe Überverkauf', 'GrosseUberverkauf', false],

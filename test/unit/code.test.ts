@@ -35,7 +35,7 @@ function decided(option: string, situation: Decision['situation'] = {}): Decisio
   return { situation, recommended, others: [], assumed: [] };
 }
 
-test('the code has the names of the project and of the thing, and asks only for packages that are missing', () => {
+test('generated code uses the project and design names, and lists only missing dependencies', () => {
   const project: ProjectFacts = { ...nothingKnown, app: 'shop', repo: 'Shop.Storage.Repo', dependencies: ['postgrex'] };
   const { files, dependencies } = codeFor(decided('postgres', { kind: 'inventory', name: 'Seat reservations' }), project);
   assert.equal(files[0]?.path, 'lib/shop/seat_reservations.ex');
@@ -47,19 +47,19 @@ test('the code has the names of the project and of the thing, and asks only for 
   );
 });
 
-test('there is no code while nothing is recommended', () => {
+test('no code is generated without a recommendation', () => {
   const { files, dependencies } = codeFor({ situation: {}, others: [], assumed: [] }, nothingKnown);
   assert.deepEqual([files, dependencies], [[], []]);
 });
 
-test('the code is for the option that the user chose, and says its names and its settings', () => {
+test('code is generated for the chosen option, with its module, repo, test level and config', () => {
   const decision = decided('postgres', { kind: 'inventory', name: 'Seat reservations', app: 'shop' });
   const code = codeFor({ ...decision, chosen: decided('ra').recommended ?? assert.fail() }, nothingKnown);
   assert.deepEqual([code.module, code.repo, code.tested?.level], ['Shop.SeatReservations', 'Shop.Repo', 'nodes']);
   assert.match(code.configuration[0]?.text ?? '', /config :shop, Shop\.SeatReservations\.Raft/);
 });
 
-test('every recipe says how far it was tested, and nothing else does', () => {
+test('the `tested` table has exactly one entry per recipe', () => {
   const names = (table: object) =>
     Object.entries(table).flatMap(([option, byName]) =>
       Object.entries(byName).flatMap(([name, entry]) => (typeof entry === 'string' ? [] : [`${option} ${name}`])),
@@ -67,14 +67,14 @@ test('every recipe says how far it was tested, and nothing else does', () => {
   assert.deepEqual(names(tested).sort(), names(recipes).sort());
 });
 
-test('code uses a database only where one is there or comes with the option', () => {
+test('generated code uses a Repo only if the project has a database or the option adds one', () => {
   const textFor = (option: string, runs: string | readonly string[]) =>
     codeFor(decided(option, { kind: 'entity', runs }), nothingKnown)
       .files.map(({ text }) => text)
       .join('');
-  // What may be lost is not written.
+  // State that may be lost is not persisted.
   assert.doesNotMatch(textFor('hash-ring', ['postgres']), /Repo/);
-  // Nobody knows: what is usual for the kind counts.
+  // If the infrastructure is unknown, the kind's default applies.
   assert.match(textFor('local-process', 'unknown'), /Repo/);
   assert.match(textFor('local-process', ['none']), /Repo/);
   assert.equal(textFor('local-process', ['store']), '');
@@ -82,7 +82,7 @@ test('code uses a database only where one is there or comes with the option', ()
 
 const extract = await createExtractor();
 
-/** Lints files as one project of an application that is clustered; each finding with its place. */
+/** Lints the files as one Mix project, and returns each finding as `path:offset rule: message`. */
 function findingsIn(files: readonly CodeFile[]): readonly string[] {
   const facts = files.map(({ path, text }) => extract(path, text));
   const manifest = 'defmodule Shop.MixProject do\n  use Mix.Project\n  def project, do: [app: :shop, version: "1.0.0"]\nend\n';
@@ -98,7 +98,7 @@ function findingsIn(files: readonly CodeFile[]): readonly string[] {
 }
 
 for (const option of Object.keys(recipes) as OptionId[]) {
-  test(`the code for ${option} is named after the project, and Netsplit finds nothing in it`, () => {
+  test(`the code for ${option} has no placeholder names and no findings`, () => {
     for (const kind of Object.keys(recipes[option])) {
       const { files } = codeOf(option, kind, 'Größe & Menge: “Lager” 2', { ...nothingKnown, app: 'shop' });
       for (const { path, text } of files) assert.doesNotMatch(path + text, /my_app|MyApp|(?<![a-z])thing(?![a-z])|Thing(?![a-z])/);
@@ -107,7 +107,7 @@ for (const option of Object.keys(recipes) as OptionId[]) {
   });
 }
 
-test('Netsplit finds nothing in what only snippets write', () => {
+test('templates used only by snippets have no findings', () => {
   const known = new Set(
     Object.values(recipes)
       .flatMap(Object.values<Recipe | string>)
@@ -128,7 +128,7 @@ test('Netsplit finds nothing in what only snippets write', () => {
   }
 });
 
-test('a decision without code says why none is needed', () => {
+test('a decision without code explains why', () => {
   for (const option of Object.keys(recipes) as OptionId[]) {
     for (const [kind, { fits }] of Object.entries(kinds)) {
       if (!(option in fits)) continue;
@@ -140,12 +140,12 @@ test('a decision without code says why none is needed', () => {
   }
 });
 
-test('a Raft group is configured with as many voters as the decision names', () => {
+test('a five-node decision configures five Raft voters', () => {
   const { files } = codeFor(decided('ra', { kind: 'inventory', nodes: 5 }), nothingKnown);
   assert.equal(files.find(({ path }) => path === 'config/runtime.exs')?.text.match(/@/g)?.length, 5);
 });
 
-test('only processes that a call starts are stopped when idle', () => {
+test('only on-demand processes get an idle timeout', () => {
   for (const option of ['hash-ring', 'local-process'])
     for (const lives of ['on-demand', 'always', 'pinned']) {
       const [file] = codeFor(decided(option, { kind: 'entity', lives }), nothingKnown).files;

@@ -27,7 +27,7 @@ function errorsOf(text: string): readonly (readonly [at: string, message: string
   return parseConfiguration(text, rules).errors.map(({ range, message }) => [text.slice(range.start, range.end), message]);
 }
 
-test('without a configuration each rule has its own severity, and some are off', () => {
+test('without a configuration, rules have their default severity and strict rules are off', () => {
   assert.equal(levelOf(emptyConfiguration, clock, 'lib/a.ex'), 'warning');
   assert.equal(levelOf(emptyConfiguration, erpc, 'lib/a.ex'), 'error');
   assert.equal(levelOf(emptyConfiguration, reason, 'lib/a.ex'), 'off');
@@ -57,7 +57,7 @@ test('the last override that matches the file and names the rule wins', () => {
   assert.equal(levelOf(configuration, clock, 'config/runtime.exs'), 'error');
 });
 
-test('a glob also names a folder, with or without a dot in front', () => {
+test('an exclude glob also matches a folder, with or without a leading `./`', () => {
   const { exclude, ...rest } = configurationOf({ exclude: ['lib/generated', './priv/', '*.exs', 'apps/*/lib/proto'] });
   const excluded = (path: string) => isExcluded({ exclude, ...rest }, path);
   assert.equal(excluded('lib/generated/deep/a.ex'), true);
@@ -69,7 +69,7 @@ test('a glob also names a folder, with or without a dot in front', () => {
   assert.equal(isExcluded(emptyConfiguration, 'lib/a.ex'), false);
 });
 
-test('nothing is found in tests, and only errors in code that a person runs', () => {
+test('rules are off in tests and benchmarks, and only errors are on in scripts and Mix tasks', () => {
   for (const path of [
     'test/a_test.exs',
     'test/support/b.ex',
@@ -98,7 +98,7 @@ test('nothing is found in tests, and only errors in code that a person runs', ()
   for (const path of own) assert.equal(levelOf(emptyConfiguration, clock, path), 'warning', path);
 });
 
-test('an override asks for more in tests, the severities for all files do not', () => {
+test('an override can enable a rule in tests, but top-level severities cannot', () => {
   const everywhere = configurationOf({ rules: { 'clock-wall-elapsed': 'error', 'erpc-badrpc-clause': 'off' } });
   assert.equal(levelOf(everywhere, clock, 'test/a_test.exs'), 'off');
   assert.equal(levelOf(everywhere, erpc, 'test/a_test.exs'), 'off');
@@ -107,7 +107,7 @@ test('an override asks for more in tests, the severities for all files do not', 
   assert.equal(levelOf(inTests, rpc, 'test/a_test.exs'), 'off');
 });
 
-test('severities of the command line are above all others', () => {
+test('command-line severities take precedence over overrides and defaults', () => {
   const configuration = withAsked(configurationOf({ overrides: [{ files: ['**'], rules: { 'clock-wall-elapsed': 'off' } }] }), {
     levels: new Map([['clock-wall-elapsed', 'hint']]),
   });
@@ -117,7 +117,7 @@ test('severities of the command line are above all others', () => {
   assert.equal(isConfigured(configuration, rpc, 'lib/a.ex'), false);
 });
 
-test('the strict profile turns on the rules that are for it, unless their severity is given', () => {
+test('the strict profile enables strict rules, unless their severity is set explicitly', () => {
   assert.equal(levelOf(configurationOf({ profile: 'strict' }), reason, 'lib/a.ex'), 'warning');
   assert.equal(levelOf(configurationOf({ profile: 'strict', rules: { [reason.id]: 'off' } }), reason, 'lib/a.ex'), 'off');
   assert.equal(levelOf(configurationOf({ profile: 'default' }), reason, 'lib/a.ex'), 'off');
@@ -130,7 +130,7 @@ test('the strict profile turns on the rules that are for it, unless their severi
   ]);
 });
 
-test('a severity is the user’s when any level names the rule for the file', () => {
+test('isConfigured is true if `rules` or a matching override sets the rule', () => {
   const configuration = configurationOf({
     rules: { 'erpc-badrpc-clause': 'error' },
     overrides: [{ files: ['lib/old'], rules: { 'clock-wall-elapsed': 'warning' } }],
@@ -140,7 +140,7 @@ test('a severity is the user’s when any level names the rule for the file', ()
   assert.equal(isConfigured(configuration, clock, 'lib/old/a.ex'), true);
 });
 
-test('wrappers of remote calls are functions', () => {
+test('`rpcWrappers` accepts only qualified function names without an arity', () => {
   assert.deepEqual(configurationOf({ rpcWrappers: ['MyApp.Remote.call', ':my_rpc.call', 'A.safe?'] }).rpcWrappers, [
     'MyApp.Remote.call',
     ':my_rpc.call',
@@ -191,7 +191,7 @@ const mistakes: readonly (readonly [what: string, text: string, at: string, mess
 ];
 
 for (const [what, text, at, message] of mistakes) {
-  test(`${what} is named, with its place`, () => {
+  test(`config error with its range: ${what}`, () => {
     const errors = errorsOf(text);
     assert.equal(errors.length, 1, JSON.stringify(errors));
     assert.equal(errors[0]![0], at);
@@ -199,7 +199,7 @@ for (const [what, text, at, message] of mistakes) {
   });
 }
 
-test('what no configuration has is an error at its place, and not a crash', () => {
+test('extreme nesting and overlong globs are config errors, not crashes', () => {
   for (const open of ['[', '{ "rules": ', '{"a":[']) {
     const text = `${open.repeat(100_000)}`;
     const [[at, message] = [], ...others] = errorsOf(text);
@@ -212,7 +212,7 @@ test('what no configuration has is an error at its place, and not a crash', () =
   assert.deepEqual(errorsOf(JSON.stringify({ exclude: [glob] })), [[`"${glob}"`, 'A glob can have at most 1000 characters.']]);
 });
 
-test('what is right is kept beside what is wrong', () => {
+test('valid config entries are kept when others are invalid', () => {
   const { configuration, errors } = parseConfiguration(
     '{ "rules": { "zebra": "off", "clock-wall-elapsed": "hint" }, "exclude": [1, "a"] ',
     rules,

@@ -1,4 +1,4 @@
-/** Edits of `race --fix` that would break a caller which never races, and the advice that is given instead. */
+/** Tests that `race --fix` withholds candidates that would break a non-racing caller, and the advice it gives instead. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { remedyOf } from '../../core/cures/remedy';
@@ -51,7 +51,7 @@ for (const caller of [
   'use GenServer\ndef init(o), do: {:ok, %{o | FIELD: 1}}\ndef handle_info(_, o) do\nShop.pay(o)\n{:noreply, o}\nend',
   'use Phoenix.LiveView\ndef handle_info(o, s), do: {:noreply, assign(s, :order, %{o | FIELD: 1})}\ndef handle_event(_, _, s), do: Shop.pay(s.assigns.order)',
 ])
-  test(`a changed column rules out a reload and a filter, but a virtual field or a preload does not: ${JSON.stringify(caller)}`, () => {
+  test(`a caller that modifies a column in memory rules out all candidates, but a virtual field or association still allows a row lock: ${JSON.stringify(caller)}`, () => {
     assert.deepEqual(kindsIn(paying(caller.replace('FIELD', 'status'))), []);
     for (const kept of ['note', 'user']) assert.ok(kindsIn(paying(caller.replace('FIELD', kept))).includes('row-lock'), kept);
   });
@@ -64,7 +64,7 @@ end
 defmodule Fallback do
   def call(conn, ${pattern}), do: conn`;
 
-test('a conditional update comes before a new transaction if every caller takes its error, and is withheld otherwise', () => {
+test('a conditional update ranks above a row lock if every caller handles its error, and is withheld otherwise', () => {
   for (const caller of [matching('{:error, e} -> inspect(e)'), matching('_ -> :no'), action('{:error, %Ecto.Changeset{}}')])
     assert.deepEqual(kindsIn(paying(caller)), ['conditional-update', 'row-lock'], caller);
   for (const caller of [
@@ -105,7 +105,7 @@ const opening = (check = 'Repo.exists?(query)', read: Partial<Written> = {}): Ra
   orders: { twins: { columns: ['user_id', 'default'], earlier: [] } },
 });
 
-test('an index is withheld if a caller or another writer does not take its error', () => {
+test('a unique index is withheld if a caller or another writer does not handle its error', () => {
   const moving = 'o |> Shop.Order.moved(%{}) |> Shop.Repo.update()';
   assert.deepEqual(kindsIn({ ...opening(), files: web(matching('_ -> :no', moving)) }), ['unique-index', 'row-lock']);
   for (const caller of [
@@ -116,7 +116,7 @@ test('an index is withheld if a caller or another writer does not take its error
     assert.deepEqual(kindsIn({ ...opening(), files: web(caller) }), ['row-lock'], caller);
 });
 
-test('a count or a sum is no uniqueness check, in SQL or in Elixir', () => {
+test('a count or sum, in SQL or Elixir, is not treated as a uniqueness check', () => {
   const queries = ['SELECT coalesce(sum(t."n"), 0) FROM t', 'FROM t ORDER BY t."n" DESC LIMIT 1', `FROM t WHERE t."count" = 'sum' LIMIT 1`];
   assert.deepEqual(queries.map(expectsSeveral), [true, true, false]);
   const summing = opening('Repo.aggregate(query, :sum, :total) > 9', { expectsSeveral: true });
@@ -126,7 +126,7 @@ test('a count or a sum is no uniqueness check, in SQL or in Elixir', () => {
   assert.equal(kindsIn(opening('Repo.all(query) != []'))[0], 'unique-index');
 });
 
-test('an index on an unbounded column follows the lock, and states its limit', () => {
+test('a unique index on an unbounded column ranks below the row lock, with a caveat on its size limit', () => {
   const [lock, index] = candidatesIn({ ...opening(), orders: { ...opening().orders, unbounded: ['user_id'] } });
   assert.equal(lock?.kind, 'row-lock');
   assert.match(index?.caveats.join() ?? '', /2,700 bytes/);
@@ -137,7 +137,7 @@ test('a partial index quotes its columns, and on SQLite its constraint has the n
   assert.match(text, /unique_constraint\(:user_id, name: :orders_user_id_index\).*where: ~s\|"default"\|/s);
 });
 
-test('the remedy names neither a rejected edit nor a lock that SQLite lacks', () => {
+test('the advice mentions neither a rejected candidate nor a lock that SQLite lacks', () => {
   const [evidence] = staged({ ...opening(), adapter: 'ecto_sqlite3' }).failures;
   assert.match(remedyOf(evidence), /^Add a unique index/);
   assert.equal(remedyOf(evidence, ['unique-index']), 'Read `orders` and write in one transaction with `mode: :immediate`.');

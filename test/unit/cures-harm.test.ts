@@ -1,4 +1,4 @@
-/** Edits that end a race but would break a single call: they are built differently, or withheld. */
+/** Tests that candidates which remove a race but would break a non-concurrent call are adapted or withheld. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { candidatesIn, functionsOf, type Race } from '../support/cures';
@@ -12,13 +12,13 @@ function reloading(write: string, files: Race['files'] = {}) {
 const update = 'Repo.update(changeset)';
 const repoWith = (code: string) => ({ 'lib/shop/repo.ex': `defmodule Shop.Repo do\nuse Ecto.Repo, otp_app: :shop\n${code}\nend` });
 
-test("a reload takes the struct's prefix in a project that has prefixes", () => {
+test("a reload passes the struct's schema prefix if the project uses prefixes", () => {
   const textWith = (code: string) => reloading(update, repoWith(code)).files[0]?.after ?? '';
   assert.match(textWith('def default_options(_), do: [prefix: Process.get(:tenant)]'), /row\.id, prefix: row\.__meta__\.prefix/);
   assert.doesNotMatch(textWith('def options, do: [event_prefix: :shop]'), /prefix/);
 });
 
-test('a reload is harmful under a filter, for an unsaved struct, and before a check for staleness', () => {
+test('a reload is marked harmful with `prepare_query`, a possibly unsaved struct, or stale-entry handling', () => {
   assert.equal(reloading(update).harm, undefined);
   assert.match(reloading(update, repoWith('def prepare_query(_, q, o), do: {visible(q), o}')).harm ?? '', /prepare_query/);
   for (const write of ['Repo.insert_or_update(changeset)', `if order.id, do: ${update}, else: Repo.insert(changeset)`])
@@ -27,7 +27,7 @@ test('a reload is harmful under a filter, for an unsaved struct, and before a ch
     assert.match(reloading(write).harm ?? '', /outdated/, write);
 });
 
-test('a reload is harmful only to an embed with a virtual field, at any depth', () => {
+test('embeds make a reload harmful only if they have a virtual field, at any depth', () => {
   const harmWith = (own: string, inner = '') => {
     const schema = (name: string, head: string, body: string) =>
       `defmodule Shop.${name} do\nuse Ecto.Schema\n${head} do\n${body}\nend\ndef changeset(x, _), do: x\nend\n`;
@@ -55,7 +55,7 @@ function opening(check: string, more = '') {
 }
 const unlessNil = ['taken?(id)', `defp taken?(nil), do: false\ndefp taken?(id), do: ${exists}`] as const;
 
-test('no index is built where code can skip or overrule the check', () => {
+test('no unique index is proposed if the code can skip or override the existence check', () => {
   const hasIndex = (check: string, more?: string) => opening(check, more).some(({ kind }) => kind === 'unique-index');
   assert.deepEqual([hasIndex(exists), hasIndex(`id && ${exists}`), hasIndex(...unlessNil)], [true, true, true]);
   for (const check of [`${exists} and !force`, `!force && ${exists}`, `unless(force, do: ${exists})`]) assert.ok(!hasIndex(check), check);
@@ -65,7 +65,7 @@ test('no index is built where code can skip or overrule the check', () => {
   assert.ok(!hasIndex(exists, 'def open_another(id), do: create(id)'));
 });
 
-test('a parent is locked only if its key is given, unless the check always queries by it', () => {
+test('the parent row lock gets a nil check if the existence check tolerates a nil key', () => {
   const lock = (check: string, more?: string) => functionsOf(opening(check, more).find(({ kind }) => kind === 'row-lock') ?? assert.fail());
   for (const fixed of [lock(...unlessNil), lock(`id && ${exists}`)]) assert.match(fixed, /if id, do: Repo\.get\(lock/);
   assert.match(lock(exists), /\n +Repo\.get\(lock/);

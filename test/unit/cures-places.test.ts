@@ -1,4 +1,4 @@
-/** Where `race --fix` takes a lock when the read is not beside the write: in a step of an `Ecto.Multi`, in a validation, or in a caller. */
+/** Tests where `race --fix` locks when the read is away from the write: in an `Ecto.Multi` step, a validation or a caller. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { remedyInCaller } from '../../core/cures/remedy';
@@ -54,20 +54,20 @@ const validating = (filter: string, where: string): Race => ({
   ],
 });
 
-test('a validation that alone has the key takes the lock, in a transaction of its caller', () => {
+test('if only a validation knows the key, it takes the lock and its caller opens the transaction', () => {
   const fixed = functionsOf(best(validating('o.user_id == ^new.user_id and ', '(t."user_id" = $3) AND ')));
   assert.match(fixed, /^def book\(attrs\) do\n {2}Repo\.transact\(fn ->\n {4}%Order/);
   assert.match(fixed, /\n {2}if new\.user_id, do: Repo\.get\(lock\(Shop\.User, "FOR UPDATE"\), new\.user_id\)\n\n {2}taken\? =/);
 });
 
-test('only a check for overlaps in the whole table gets one lock for all, and says so', () => {
+test('only a table-wide overlap check gets a single advisory lock, with a caveat', () => {
   const lock = best(validating('', ''));
   assert.match(functionsOf(lock), /pg_advisory_xact_lock.*\["orders"\]/);
   assert.match(lock.caveats.join(), /all these calls wait for one lock/);
   assert.deepEqual(candidatesIn(validating('o.room == ^hd(new.rooms) and ', '(t."room" = $3) AND ')), []);
 });
 
-test('a caller that checks the row and commits a write before the call gets the remedy', () => {
+test('the advice points at a caller that checks the row and commits a write before the call', () => {
   const remedyAfter = (steps: readonly string[], more = '') => {
     const code = `
       def take(order), do: Repo.update(Order.changeset(order, %{total: order.total - 1}))
@@ -111,7 +111,7 @@ function chargedInLoop(collection: string, user: string, around = 'Repo.transact
   return best({ code, calls: [{ name: 'Shop.charge/1', steps }], users: { changed: { total: 'number' } } });
 }
 
-test('the rows that a loop locks in one transaction are locked before it, in the order of their keys', () => {
+test('rows that a loop updates in one transaction are locked before the loop, in key order', () => {
   for (const [user, pattern] of [
     ['order.user', '%{user: %{id: id}}'],
     ['Repo.get!(User, order.user_id)', '%{user_id: id}'],
@@ -126,14 +126,14 @@ test('the rows that a loop locks in one transaction are locked before it, in the
   }
 });
 
-test('a loop whose keys cannot be had before it gets a caveat, and one that commits each round nothing', () => {
+test('a loop whose keys are not known in advance gets a lock-order caveat, unless each iteration commits', () => {
   assert.match(chargedInLoop('Enum.take_random(orders, 2)', 'order.user').caveats.join(), /Sort it by their key/);
   const single = chargedInLoop('orders', 'order.user', ':timer.tc');
   assert.deepEqual(single.caveats, [reloaded]);
   assert.doesNotMatch(functionsOf(single), /order_by/);
 });
 
-test('a row that is found by two foreign keys is locked by both, not with all its siblings', () => {
+test('a row found by two foreign keys is locked by a query on both', () => {
   const code = `
       def close(user_id, shop_id) do
         if open?(user_id, shop_id) do
@@ -153,7 +153,7 @@ test('a row that is found by two foreign keys is locked by both, not with all it
   assert.match(all.map(functionsOf).join(), /where: o\.user_id == \^user_id and o\.shop_id == \^shop_id/);
 });
 
-test('a query that an earlier edit has locked, in a transaction of its own, is not locked twice', () => {
+test('a query that already locks its row in a transaction is not locked again', () => {
   for (const query of ['Repo.get!(lock(Order, "FOR UPDATE"), id)', 'Repo.one!(from(o in Order, where: o.id == ^id, lock: "FOR UPDATE"))']) {
     const code = `
       def add(id) do

@@ -1,4 +1,4 @@
-/** What an edit of `race --fix` must leave as it is: errors, other callers of a function, and calls that do not race. */
+/** Tests what a `race --fix` edit must preserve: error handling, other callers of a function, and calls that do not race. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { candidatesIn, functionsOf, type Race, type Written } from '../support/cures';
@@ -20,7 +20,7 @@ const adding = (body: string, more = ''): Race => ({
 });
 const update = 'Repo.update(Order.changeset(order, %{total: order.total + amount}))';
 
-test('an error does not roll back the transaction of a caller, however far up', () => {
+test('if an indirect caller has a transaction, the fix joins it so that an error does not roll it back', () => {
   assert.match(functionsOf(best(adding(update, 'def tip(id), do: add(id, 1)'))), /Repo\.transact\(fn/);
   for (const caller of [
     'Repo.transaction(fn -> tip(id) end)',
@@ -39,7 +39,7 @@ test('an error that leaves nothing to undo is returned without a rollback', () =
   assert.match(functionsOf(best(adding(body))), /\{:ok, result\} =\n +Repo\.transaction\(fn/);
 });
 
-test('no transaction takes in a write whose failure is ignored', () => {
+test('a write whose failure is ignored is never wrapped in a transaction', () => {
   const log = 'Repo.insert(User.changeset(%User{}, %{}))';
   for (const statement of [log, `_ = ${log}`]) assert.deepEqual(candidatesIn(adding(`${statement}\n        ${update}`)), []);
   assert.equal(candidatesIn(adding(`{:ok, _} = ${log}\n        ${update}`)).length, 1);
@@ -56,7 +56,7 @@ const counting = (...before: Written[]): Race['calls'] => [
   },
 ];
 
-test('a lock that is taken in a transaction gets no other around it', () => {
+test('a lock inside an existing transaction adds no second transaction', () => {
   const code = `
       def place(id) do
         model = Repo.get!(Order, id)
@@ -75,7 +75,7 @@ test('a lock that is taken in a transaction gets no other around it', () => {
   assert.deepEqual(new Set(locks.map((fixed) => fixed.match(/Repo\.transact|atomically/g)?.length)), new Set([1]));
 });
 
-test('a key is tested for nil unless its branch has done that, at the indentation of the branch', () => {
+test('a lock key gets a correctly indented nil check, unless its branch already checks it', () => {
   const first: Written = { does: 'read', at: ['Repo.one'], isInTransaction: true };
   const lockUnder = (condition: string) => {
     const code = `
@@ -110,7 +110,7 @@ const finding = (create: string): Race => ({
   orders: { twins: { columns: ['user_id'], earlier: [] } },
 });
 
-test('only the function that has looked for a row gets the existing one, and the changesets refuse a duplicate', () => {
+test('only the get-or-create caller gets `on_conflict`, and the changesets get a unique constraint', () => {
   const index = best(finding('def'));
   assert.match(
     functionsOf(index),
@@ -122,7 +122,7 @@ test('only the function that has looked for a row gets the existing one, and the
   assert.match(functionsOf(best(finding('defp'))), /defp create\(attrs\).*Repo\.insert\(\s*on_conflict/s);
 });
 
-test('a lock has a weaker one for a deadlock, which comes first where the call has inserted a child of the row', () => {
+test('FOR NO KEY UPDATE is the fallback after a deadlock, and the first choice if the call has inserted a child row', () => {
   const plain = best(adding(update));
   assert.match(functionsOf(plain), /"FOR UPDATE"/);
   assert.match(functionsOf(plain.afterDeadlock ?? assert.fail()), /"FOR NO KEY UPDATE"/);
@@ -160,7 +160,7 @@ test('no advisory lock is taken without a key', () => {
   assert.deepEqual(candidatesIn({ code, calls: [{ name: 'Shop.number/0', steps }] }), []);
 });
 
-test('a call that only adds a child is first left to the lock of its foreign key', () => {
+test('the first candidate adds no lock to a call that only inserts a child, whose foreign key locks the parent', () => {
   const code = `
       def place(id) do
         user = Repo.get!(User, id)
@@ -188,7 +188,7 @@ test('a call that only adds a child is first left to the lock of its foreign key
   );
 });
 
-test('a query that only writers share takes the lock for them all, but not one that a reader runs', () => {
+test('a shared query gets the lock if only writers use it, but not if a reader does', () => {
   const fixedWith = (more: string) => {
     const code = `
       def add(id, amount) do
@@ -211,7 +211,7 @@ test('a query that only writers share takes the lock for them all, but not one t
   assert.deepEqual(fixedWith('def total(id), do: fetch!(id).total'), ['order = lock_row!(order)']);
 });
 
-test('a preloaded row is locked itself, not the row that it came with', () => {
+test('the lock goes on the preloaded row, not on the row it was preloaded from', () => {
   const code = `
       def charge(id) do
         Repo.transaction(fn ->
@@ -230,7 +230,7 @@ test('a preloaded row is locked itself, not the row that it came with', () => {
   assert.deepEqual(fixed.match(/\w.*lock.*/g), ['user = lock_row!(user)']);
 });
 
-test('a call that gets the lock from an earlier edit does not take it again', () => {
+test('a call that already takes the lock does not get it again', () => {
   const code = `
       def place(id) do
         Repo.transaction(fn -> Repo.insert!(%Order{user_id: id, number: count(id)}) end)
@@ -252,7 +252,7 @@ test('a call that gets the lock from an earlier edit does not take it again', ()
   assert.equal(best({ code, calls }).title, 'Lock the `users` row with FOR UPDATE in `Shop.first/1`');
 });
 
-test('no row is reloaded in which a caller has changed a column', () => {
+test('a row is not reloaded if a caller has modified one of its columns in memory', () => {
   const steps: Written[] = [
     { does: 'read', argument: { index: 0, fields: ['total'] }, isBlamed: true },
     { does: 'update', at: ['Repo.update'] },

@@ -1,4 +1,4 @@
-/** The edits of `race --fix`, from evidence as the lab gives it. Whether an edit holds is for the lab to show. */
+/** Tests the candidates that `race --fix` builds from lab evidence. Only a lab run can show that a candidate removes the race. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import type { CureKind } from '../../core/cures/candidate';
@@ -11,9 +11,9 @@ const status = { changed: { status: 'other' } } as const;
 const total = { changed: { total: 'number' } } as const;
 const twins = { twins: { columns: ['user_id', 'status'], earlier: [] } };
 
-/** `kinds` are those of all candidates, and `fixed` is the code after the first. */
+/** Keyed by test title. `kinds` lists the kind of each candidate, and `fixed` is the code after applying the first. */
 const cases: Readonly<Record<string, Race & { readonly kinds: readonly CureKind[]; readonly fixed: string }>> = {
-  'a row that a clause head decides on is reloaded before the clauses, which keep their layout': {
+  'a row matched in a clause head is reloaded before the clauses, which keep their layout': {
     code: `
       @doc "Pays."
       def pay(
@@ -47,7 +47,7 @@ const cases: Readonly<Record<string, Race & { readonly kinds: readonly CureKind[
 
       defp mark(order, note), do: Repo.update(Order.changeset(order, %{status: note}))`,
   },
-  'what is no row still reaches the last clause, and the error of an Ecto.Multi leaves as it is': {
+  'a non-struct argument still reaches the last clause, and an Ecto.Multi error is returned unchanged': {
     code: `
       def pay(order, note \\\\ nil)
 
@@ -81,7 +81,7 @@ const cases: Readonly<Record<string, Race & { readonly kinds: readonly CureKind[
 
       defp do_pay(_order, _note), do: {:error, :closed}`,
   },
-  'a broadcast stays behind the commit': {
+  'a broadcast still runs after the commit': {
     code: `
       def add(%Order{} = order, amount) do
         with :ok <- check(order),
@@ -115,7 +115,7 @@ const cases: Readonly<Record<string, Race & { readonly kinds: readonly CureKind[
 
       defp check(order), do: if(order.total > 9, do: {:error, :full}, else: :ok)`,
   },
-  'the end of a pipeline stays behind the commit, also before Ecto has transact': {
+  'the last pipeline stage still runs after the commit, also on an Ecto without `transact`': {
     code: `
       def add(order, amount) do
         order
@@ -143,7 +143,7 @@ const cases: Readonly<Record<string, Race & { readonly kinds: readonly CureKind[
 
       defp announce(result), do: tap(result, &Phoenix.PubSub.broadcast(Shop.PubSub, "orders", &1))`,
   },
-  'the function that decides gets the lock, in the transaction that it has': {
+  'the lock goes into the existing transaction of the function that uses the row': {
     code: `
       def add_by_id(id, amount), do: id |> get() |> add(amount)
 
@@ -183,7 +183,7 @@ const cases: Readonly<Record<string, Race & { readonly kinds: readonly CureKind[
         end)
       end`,
   },
-  'a write that an error follows is committed': {
+  'a write followed by an error return is still committed': {
     code: `
       def unlock(id, pin) do
         order = Repo.get!(Order, id)
@@ -262,7 +262,7 @@ const cases: Readonly<Record<string, Race & { readonly kinds: readonly CureKind[
         if order = Repo.get(Order, id), do: {:ok, order}, else: {:error, :not_found}
       end`,
   },
-  'a limit locks the parent, whose key is traced through the callers': {
+  'a limit on a row count locks the parent row, whose key is traced through the callers': {
     code: `
       def place(scope, attrs) do
         if open_orders(scope.user) >= 3,
@@ -299,7 +299,7 @@ const cases: Readonly<Record<string, Race & { readonly kinds: readonly CureKind[
       defp open_orders(%User{id: id}),
         do: Repo.aggregate(from(o in Order, where: o.user_id == ^id), :count)`,
   },
-  'a get-or-create gets an index, partial for what it compares with a literal': {
+  'a get-or-create gets a unique index, made partial by its literal conditions': {
     code: `
       def cart(user_id) do
         Repo.get_by(Order, user_id: user_id, status: "cart") ||
@@ -326,7 +326,7 @@ const cases: Readonly<Record<string, Race & { readonly kinds: readonly CureKind[
           )
       end`,
   },
-  'two rows are locked in one order': {
+  'two rows are locked in a consistent order': {
     code: `
       def move(%Order{} = from, %Order{} = to, amount) do
         Repo.update!(Order.changeset(from, %{total: from.total - amount}))
@@ -363,7 +363,7 @@ const cases: Readonly<Record<string, Race & { readonly kinds: readonly CureKind[
         :ok
       end`,
   },
-  'a row in a scope is reloaded': {
+  'a row destructured from a map argument is reloaded': {
     code: `
       def spend(%{user: user}, amount) do
         if user.total >= amount do
@@ -485,7 +485,7 @@ const cases: Readonly<Record<string, Race & { readonly kinds: readonly CureKind[
         end
       end`,
   },
-  'a `case` on the write follows the transaction': {
+  'a `case` on the result of the write moves after the transaction': {
     code: `
       def add(%Order{} = order, amount) do
         changeset = Order.changeset(order, %{total: order.total + amount})
@@ -578,7 +578,7 @@ const cases: Readonly<Record<string, Race & { readonly kinds: readonly CureKind[
 
       defp find(code), do: Repo.get_by(lock(Order, "FOR UPDATE"), hash: :crypto.hash(:sha256, code))`,
   },
-  'a last stage that lets errors pass follows the transaction from within a branch': {
+  'a last pipeline stage that passes errors through moves from its branch to after the transaction': {
     code: `
       def join(%User{} = user, attrs) do
         if Repo.aggregate(where(Order, user_id: ^user.id), :count) >= 3 do
@@ -666,7 +666,7 @@ const refusesSecond: Race = {
   orders: twins,
 };
 
-test('a duplicate that is refused gets a constraint in its changeset, a migration after the last one, and a warning', () => {
+test('a check that rejects duplicates gets a changeset constraint, a new last migration and a caveat on existing rows', () => {
   const [index] = candidatesIn(refusesSecond);
   const [schema, migration] = index?.files ?? [];
   assert.match(schema?.after ?? '', /\n {4}\|> unique_constraint\(:user_id, name: :orders_user_id_unique_index\)\n/);
@@ -679,7 +679,7 @@ test('a duplicate that is refused gets a constraint in its changeset, a migratio
   assert.match(index?.caveats[0] ?? '', /^Existing duplicates in `orders` will stop the migration/);
 });
 
-test('an earlier row with the same key rules the index out', () => {
+test('an existing row with the same key rules out the unique index', () => {
   const orders = { twins: { ...twins.twins, earlier: [['user_id', 'status']] } };
   assert.deepEqual(
     candidatesIn({ ...refusesSecond, orders }).map(({ kind }) => kind),
@@ -687,7 +687,7 @@ test('an earlier row with the same key rules the index out', () => {
   );
 });
 
-test('where a lock would hold back a broadcast of another function, the conditional update comes first', () => {
+test("the conditional update ranks first if a lock would run a helper's broadcast before the commit", () => {
   const [first, second] = candidatesIn({
     code: `
       def cancel(%Order{status: "open"} = order), do: set(order, "cancelled")
@@ -705,7 +705,7 @@ test('where a lock would hold back a broadcast of another function, the conditio
   assert.match(second?.caveats[0] ?? '', /in `Shop\.cancel\/1` now runs before the commit/);
 });
 
-test('a broadcast of a result that may be an error stays in the transaction, which has to roll that back, and the edit says so', () => {
+test('a broadcast of a result that may be an error stays inside the transaction, with a caveat', () => {
   const [lock] = candidatesIn({
     code: `
       def join(%User{} = user, attrs) do
@@ -738,19 +738,19 @@ test('a broadcast of a result that may be an error stays in the transaction, whi
 });
 
 test('a module without Ecto.Query gets one import for all that the edit needs', () => {
-  const race = cases['two rows are locked in one order'] ?? assert.fail();
+  const race = cases['two rows are locked in a consistent order'] ?? assert.fail();
   const [lock] = candidatesIn({ ...race, directive: 'require Logger' });
   assert.deepEqual(lock?.files[0]?.after.match(/import .*/g), ['import Ecto.Query, only: [from: 2, lock: 2]']);
 });
 
-test('a file with CRLF keeps it', () => {
+test('a fix preserves CRLF line endings', () => {
   for (const race of Object.values(cases).slice(0, 5)) {
     const [plain, windows] = ['\n', '\r\n'].map((lineEnd) => candidatesIn({ ...race, lineEnd })[0]?.files[0]?.after);
     assert.equal(windows, plain?.replaceAll('\n', '\r\n'));
   }
 });
 
-test('the conditions of a query are those that AND joins', () => {
+test('conditionsOf splits a WHERE clause at AND and classifies each condition', () => {
   const source = `FROM "seats" AS s0 INNER JOIN "public"."rooms" AS r1 ON r1."id" = s0."room_id"
     WHERE ((s0."user_id" = ANY($1)) AND (r1."name" = $2::text)) AND (s0."left_at" IS NULL) AND (NOT (s0."paid"))
     AND (s0."state" IN ('a AND b','c')) AND ((s0."row" = $3) OR (s0."row" = $4)) AND (s0."at" > $5) ORDER BY s0."id"`;
@@ -765,7 +765,7 @@ test('the conditions of a query are those that AND joins', () => {
   ]);
 });
 
-test('neither the query nor the key of a row locks what it preloads', () => {
+test('a race on a preloaded row is not fixed by locking the query or key of the main row', () => {
   const at = ['Repo.get!'];
   const candidates = candidatesIn({
     code: `
@@ -789,7 +789,7 @@ test('neither the query nor the key of a row locks what it preloads', () => {
   for (const candidate of candidates) assert.doesNotMatch(functionsOf(candidate), /lock\([\w.]+, "FOR UPDATE"\), id\)/);
 });
 
-test('Ecto 2 gets no edit with an option of Ecto 3', () => {
+test('fixes for Ecto 2 use no Ecto 3 features', () => {
   for (const race of Object.values(cases).filter(({ kinds }) => kinds.some((kind) => kind !== 'row-lock'))) {
     for (const { files } of candidatesIn({ ...race, ecto: '2.2' }))
       assert.doesNotMatch(files.map(({ after }) => after).join(), /:replace|stale_error_field|Repo\.transact\(/);
@@ -797,13 +797,13 @@ test('Ecto 2 gets no edit with an option of Ecto 3', () => {
 });
 
 test('a changeset that moves a row into a partial index gets its constraint, and one that moves it out does not', () => {
-  const [index] = candidatesIn(cases['a get-or-create gets an index, partial for what it compares with a literal'] ?? assert.fail());
+  const [index] = candidatesIn(cases['a get-or-create gets a unique index, made partial by its literal conditions'] ?? assert.fail());
   const schema = index?.files.find((file) => file.path === 'lib/shop/order.ex')?.after ?? '';
   assert.match(schema, /unique_constraint\(change\(row, status: "cart"\)/);
   assert.match(schema, /do: change\(row, status: "paid"\)\n/);
 });
 
-test('a query that lists values for the code to compare gives no index', () => {
+test('a query whose results are compared in Elixir gets no unique index', () => {
   const code = `
       def add(user_id, status) do
         known = Order |> where(user_id: ^user_id) |> select([o], o.status) |> Repo.all()

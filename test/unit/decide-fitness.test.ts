@@ -1,4 +1,4 @@
-/** Whatever the answers, what is recommended does the job. The oracles read the guarantee and the generated code, not the score. */
+/** For any answers, the recommended option must meet the requirements. The checks use its guarantee and generated code, not its score. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { decide, recommendedFor, rivalIn, useOf, withoutEffect } from '../../design/decide/decide';
@@ -29,7 +29,7 @@ const decisions = Object.keys(kinds).flatMap((kind) =>
 const stores = /def (?:put|save|update|write|change|call)\b|read_only: true/;
 const excludes = /advisory|:global\.trans|"NX"|:eetcd_lock|condition_expression|Raft\.command|Owner\.call|held_until/;
 
-/** What the code for a kind must contain. */
+/** For each kind, a pattern that its generated code must match. */
 const needed: Record<KindId, RegExp> = {
   inventory: /def reserve\(/,
   money: /def transfer\(/,
@@ -63,7 +63,6 @@ const needed: Record<KindId, RegExp> = {
   place: /def (?:join|take|reserve)\([\s\S]*def (?:leave|release)\(/,
 };
 
-/** The requirements that an option breaks. */
 function broken(
   kind: KindId,
   answers: Answers,
@@ -111,7 +110,7 @@ test('the recommended option and the runner-up meet the requirements, and the co
   assert.deepEqual([...faults], []);
 });
 
-test('where nothing fits there is no code and no runner-up, and each way out gives what it promises', () => {
+test('if no option fits, there is no code or runner-up, and each proposed relaxation leads to the promised option', () => {
   const unfit = decisions.filter(({ nothingFits }) => nothingFits);
   assert.ok(unfit.length > 100);
   for (const decision of unfit) {
@@ -128,14 +127,14 @@ test('where nothing fits there is no code and no runner-up, and each way out giv
 
 const screenFor = (situation: Situation) => answerMarkdown(reportOf(decide(situation), project));
 
-test('a lock without a service or disks gets ways out, and a design only when one is picked', () => {
+test('a lock without a service or disks lists relaxations, and shows steps only once an option is picked', () => {
   const lock = { kind: 'lock', runs: ['embedded'], disks: false };
   assert.match(screenFor(lock), /Nothing fits[\s\S]*If nodes keep their names and disks: Raft[\s\S]*If you run Postgres: Lock in Postgres/);
   assert.doesNotMatch(screenFor(lock), /Steps|Runner-up|defmodule|```/);
   assert.match(screenFor({ ...lock, option: decide(lock).recommended!.option }), /Not recommended[\s\S]*Steps/);
 });
 
-test('both ways to live with a duplicate are ways out', () => {
+test('both `twice: refused` and `twice: harmless` are proposed as relaxations', () => {
   const { nothingFits } = decide({ kind: 'rate-limit', runs: ['embedded'], twice: 'damage', late: 'now' });
   assert.deepEqual(
     nothingFits?.relax.flatMap(({ answers }) => answers.twice ?? []),
@@ -143,11 +142,11 @@ test('both ways to live with a duplicate are ways out', () => {
   );
 });
 
-test('the first screen across regions says when neither Raft nor Partisan is needed', () => {
+test('the multi-region answer explains when neither Raft nor Partisan is needed', () => {
   assert.match(screenFor({ kind: 'cluster', regions: true }), /Multi-Raft[\s\S]*Only strongly consistent state needs Raft.*plain mesh/);
 });
 
-test('a search finds a kind by other words, or else offers the general questions', () => {
+test('kind search matches synonyms, and falls back to the general questions', () => {
   const words = {
     webhook: 'idempotency',
     JWT: 'revocation',
@@ -177,36 +176,36 @@ test('a search finds a kind by other words, or else offers the general questions
 
 const mainFile = (situation: Situation) => offeredCode(decide(situation), project).files[0]?.text ?? '';
 
-test('copies in memory survive a rolling deploy of two nodes, but not a stop of all', () => {
+test('in-memory ring copies fit state that must survive a rolling deploy of two nodes, but not a full stop', () => {
   const games = { kind: 'entity', runs: ['none'], nodes: 2, survives: true, disks: false };
   assert.deepEqual([decide(games).recommended?.option, decide(games).nothingFits], ['ring-copies', undefined]);
   for (const other of [{ rolling: false }, { nodes: 1 }, { lives: 'always' }]) assert.ok(decide({ ...games, ...other }).nothingFits);
 });
 
-test('a cache serves old copies in an outage if it must, and has room for all entries', () => {
+test('a generated cache serves stale copies during an outage if required, and is sized for all entries', () => {
   for (const network of ['none', 'private'])
     assert.match(mainFile({ kind: 'cache', network, outage: true, count: 200_000 }), /serving the last copy.*\{200_000 \* 2,/s);
   assert.match(mainFile({ kind: 'cache', count: 250_000 }), /\{250_000,/);
 });
 
-test('work that must wait in order gets a queue', () => {
+test('an ordered concurrency limit generates a waiting queue', () => {
   assert.match(mainFile({ kind: 'concurrency', runs: ['postgres', 'redis'], ordered: true }), /:waiting/);
 });
 
-test('a process that a call starts and that must stay is not put on a ring', () => {
+test('on-demand pinned processes are registered with :syn, not placed on a hash ring', () => {
   const pools = { kind: 'entity', lives: 'on-demand-pinned', nodes: 6, count: 100_000 };
   assert.match(mainFile(pools), /start_child.*:via, :syn/s);
 });
 
-test('load does not replace a short lock with a claim, which costs more', () => {
+test('a short lock stays a Postgres lock under high load, since a claim costs more', () => {
   assert.equal(decide({ kind: 'lock', writesPerSecond: 10_000 }).recommended?.option, 'postgres-lock');
 });
 
-test('answers without an effect are named, and only those', () => {
+test('withoutEffect lists exactly the answers that have no effect', () => {
   assert.deepEqual(withoutEffect({ kind: 'concurrency', ordered: true, twice: 'damage', purge: true }), ['purge']);
 });
 
-test('steps name only code that is generated, or that they first tell the user to write', () => {
+test('steps mention only code that is generated, or that they first tell the user to write', () => {
   const faults = new Set<string>();
   const seen = new Set<string>();
   const single = Object.entries(questions).flatMap(([id, { usual }]) => usual.map(([value]) => ({ [id]: value })));
@@ -228,7 +227,7 @@ test('steps name only code that is generated, or that they first tell the user t
       const selected = code.files.length > 0 ? recommended : reportOf(decision, project).selected;
       const steps = selected.steps.join(' ');
       const base = /^Generate .*?`kind: (.*?)`/.exec(steps)?.[1];
-      // A random `held` means nothing to a leader, and would select another recipe of the lock that it builds on.
+      // Drop the random `held` answer: it does not apply to a leader, but would select another recipe for the underlying lock.
       const { files } = base ? offeredCode(decide({ ...situation, held: undefined, kind: base, option: ranked.option }), project) : code;
       const source = files.map(({ text }) => text).join();
       const toWrite = /^Write `.*?` yourself.*?\./.exec(steps)?.[0] ?? '';
@@ -241,7 +240,7 @@ test('steps name only code that is generated, or that they first tell the user t
   assert.deepEqual([...faults], []);
 });
 
-test('the first screen says why the obvious choice lost', () => {
+test('the answer explains why well-known alternatives were not recommended', () => {
   assert.match(screenFor({ kind: 'presence', count: 500_000 }), /Why not .*Presence.*500,000/);
   for (const kind of ['entity', 'leader'])
     for (const name of [/Why not .*Horde/, /Why not .*:global/]) assert.match(screenFor({ kind }), name);
@@ -249,7 +248,7 @@ test('the first screen says why the obvious choice lost', () => {
     assert.match(screenFor({ kind, runs: ['postgres', 'redis'] }), /^\*\*(?:Score|Runner-up|Why not).*Redis/m, kind);
 });
 
-test('several regions cost Postgres what they cost Redis', () => {
+test('multiple regions penalise Postgres and Redis equally', () => {
   for (const kind of ['presence', 'concurrency', 'best-effort-lock', 'lock', 'place', 'leaderboard', 'leader', 'job', 'idempotency']) {
     const situation = { kind, runs: ['postgres', 'redis'], network: 'none', twice: 'refused' };
     const { recommended, others } = decide({ ...situation, regions: true });
@@ -260,21 +259,21 @@ test('several regions cost Postgres what they cost Redis', () => {
   assert.equal(decide({ kind: 'presence', count: 500_000, regions: true }).nothingFits, undefined);
 });
 
-test('billions of rows are the first warning', () => {
+test('a table that would grow to billions of rows is the first warning', () => {
   const keys = { kind: 'idempotency', writesPerSecond: 2_000 };
   assert.match(decide(keys).recommended!.watch[0]!, /30 days of retention \(assumed\) give up to 5\.2 billion rows/);
   for (const small of [{ ...keys, days: 1 }, { ...keys, kind: 'data', days: 30 }, { kind: 'money' }])
     assert.doesNotMatch(screenFor(small), /billion/);
 });
 
-test('work outside the database is asked for, and does not run in the transaction of its key', () => {
+test("idempotency asks about external side effects, and keeps them out of the key's transaction", () => {
   const keys = { kind: 'idempotency', runs: ['postgres', 'redis'] };
   assert.equal(decide(keys).next?.id, 'external');
   assert.match(screenFor({ ...keys, external: true }), /only inserts a job/);
   assert.equal(decide({ ...keys, external: true, twice: 'refused' }).recommended?.option, 'redis');
 });
 
-test('the picture leaves out poor fits but Raft and the CRDT, and does not put Mnesia beside Khepri', () => {
+test('the trade-off picture omits poor fits except Raft and the CRDT, and places Mnesia apart from Khepri', () => {
   const decision = decide({ kind: 'inventory' });
   assert.deepEqual(
     shortlist(decision).map(({ option }) => option),
@@ -284,7 +283,7 @@ test('the picture leaves out poor fits but Raft and the CRDT, and does not put M
   assert.notEqual(position('mnesia'), position('khepri'));
 });
 
-test('whatever the answers, a decision about state can be simulated', () => {
+test('every decision except `cluster` has a simulation scenario', () => {
   for (const decision of decisions)
     assert.ok(decision.situation.kind === 'cluster' || scenarioOfDecision(decision), decision.situation.kind);
   assert.equal(scenarioOfDecision(decide({ kind: 'inventory', held: 'minutes' }))?.way, 'claim');

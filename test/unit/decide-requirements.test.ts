@@ -1,4 +1,4 @@
-/** The CAP choice, durability and stable names: each answer reaches the ranking, the plan and the code. */
+/** Tests that the answers on CAP choice, durability and stable node names affect the ranking, the plan and the code. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { projectFacts } from '../../design/code/project';
@@ -29,7 +29,7 @@ test('the CAP choice is shown, and confirming it keeps the recommendation', () =
   }
 });
 
-test('no option fits whose guarantee contradicts the CAP choice', () => {
+test('an option does not fit if its guarantee contradicts the CAP choice', () => {
   for (const situation of situations.filter((one) => decide(one).capChoice)) {
     for (const { option, guarantee } of fitting({ ...situation, partition: 'refuse' }))
       assert.equal(guarantee.sides?.minority.writes ?? 'fail', 'fail', `${situation.kind} ${option}`);
@@ -61,7 +61,7 @@ test('a durable quota is written in batches if it may be approximate', () => {
     assert.ok(!fitting({ ...quota, ...exact }).some(({ option }) => option === 'batches'));
 });
 
-test('a plan promises an idle stop only if its code has one', () => {
+test('a plan mentions an idle timeout exactly if its code has one', () => {
   for (const kind of ['entity', 'last-seen', 'metadata', 'document'])
     for (const option of ['hash-ring', 'global', 'local-process'])
       for (const lives of ['on-demand', 'always', 'pinned', 'on-demand-pinned']) {

@@ -15,7 +15,7 @@ import { reportOf } from '../../design/show/report';
 const scoreOf = ({ recommended, others }: Decision, option: string): number | undefined =>
   [recommended, ...others].find((one) => one?.option === option)?.score;
 
-/** Every decision that up to five usual answers lead to, from each kind on. */
+/** The decisions reached from each kind by giving up to five of the usual answers. */
 const conversations: readonly Decision[] = Object.keys(kinds).flatMap((kind) => {
   const go = (situation: Situation): readonly Decision[] => {
     const decision = decide(situation);
@@ -28,7 +28,7 @@ const conversations: readonly Decision[] = Object.keys(kinds).flatMap((kind) => 
 });
 const stepOf = new Map(conversations.map((decision) => [JSON.stringify(decision.situation), decision]));
 
-test('a cart without a database is a cookie for one browser, a CRDT where writes must merge, and no Raft', () => {
+test('a cart without a database gets a signed cookie if unshared, and a CRDT rather than Raft for offline writes', () => {
   assert.equal(decide({ kind: 'cart', runs: ['none'], shared: false }).recommended?.option, 'signed-cookie');
   const decision = decide({ kind: 'cart', runs: ['none'], offline: true });
   assert.equal(decision.recommended?.option, 'delta-crdt');
@@ -37,7 +37,7 @@ test('a cart without a database is a cookie for one browser, a CRDT where writes
   assert.equal(decide({ kind: 'cart', runs: ['postgres'] }).recommended?.option, 'postgres');
 });
 
-test('stock on five nodes without a database is Raft, and three of five decide', () => {
+test('inventory on five nodes without a database gets Raft with a quorum of three', () => {
   const { recommended } = decide({ kind: 'inventory', runs: ['none'], nodes: 5 });
   assert.equal(recommended?.option, 'ra');
   assert.match(recommended.sentence, /3 of 5/);
@@ -66,7 +66,7 @@ test('each question has an answer that changes the recommendation, its steps, or
   }
 });
 
-test('every option is the answer to something, but for two that people ask about', () => {
+test('every option except Horde and Mnesia is recommended in some situation', () => {
   const recommended = new Set(['horde', 'mnesia', ...conversations.map((decision) => decision.recommended?.option)]);
   assert.deepEqual(
     Object.keys(options).filter((id) => !recommended.has(id)),
@@ -74,7 +74,7 @@ test('every option is the answer to something, but for two that people ask about
   );
 });
 
-test('what cannot carry the load is ruled out, with the number, and more load never brings it back', () => {
+test('an option that cannot handle the load is ruled out with its limit, and stays ruled out at higher loads', () => {
   const busy = decide({ kind: 'last-seen', writesPerSecond: 125_000 });
   assert.match(busy.others.find(({ option }) => option === 'postgres')?.why ?? '', /125,000 changes a second are more than the 20,000/);
   for (const kind of Object.keys(kinds) as KindId[]) {
@@ -95,7 +95,7 @@ test('what cannot carry the load is ruled out, with the number, and more load ne
   }
 });
 
-test('what the project answers is not asked, and does not count as asked', () => {
+test("questions that the project's dependencies answer are not asked", () => {
   const project = situationOf({ dependencies: ['phoenix', 'postgrex', 'oban', 'dns_cluster'], nodes: 3 });
   assert.deepEqual(project, { runs: ['postgres'], nodes: 3, network: 'private' });
   const { recommended, next } = decide({ kind: 'cart' }, project);
@@ -103,7 +103,7 @@ test('what the project answers is not asked, and does not count as asked', () =>
   assert.ok(next && !(next.id in project));
 });
 
-test('an application has the database of its driver, also of one that another package brings; an umbrella’s root does not tell', () => {
+test('the database is inferred from a direct or transitive driver, and is unknown at an umbrella root', () => {
   const runs = (project: Parameters<typeof situationOf>[0]) => situationOf(project).runs;
   assert.deepEqual(runs({ app: 'shop', dependencies: ['jason'] }), ['none']);
   assert.deepEqual(runs({ app: 'shop', dependencies: ['ecto_sqlite3'], database: 'SQLite' }), ['none']);
@@ -111,7 +111,7 @@ test('an application has the database of its driver, also of one that another pa
   assert.equal(runs({ dependencies: ['credo'] }), undefined);
 });
 
-test('MySQL counts as a SQL database, gets no advisory lock, and is told that the statements are those of PostgreSQL', () => {
+test('MySQL counts as a SQL database without advisory locks, with a note to translate the PostgreSQL statements', () => {
   const project = situationOf({ app: 'shop', dependencies: ['myxql'], database: 'MySQL' });
   assert.deepEqual(project.runs, ['mysql']);
   assert.equal(decide({ kind: 'lock' }, project).recommended?.option, 'claim');
@@ -121,7 +121,7 @@ test('MySQL counts as a SQL database, gets no advisory lock, and is told that th
   assert.doesNotMatch(decide({ kind: 'lock', runs: ['mysql', 'postgres'] }).recommended!.sentence, /MySQL/);
 });
 
-test('a question that nobody can answer is not asked again, and what was assumed is said', () => {
+test('a question answered `unknown` is not asked again, and is listed as an assumption', () => {
   const { next } = decide({ kind: 'leader', twice: 'damage' });
   assert.equal(next?.id, 'runs');
   const after = decide({ kind: 'leader', twice: 'damage', runs: 'unknown' });
@@ -132,7 +132,7 @@ test('a question that nobody can answer is not asked again, and what was assumed
   );
 });
 
-/** What nothing may build on, by the answer that rules it out. */
+/** Answers, each with a pattern for the technologies that it rules out. */
 const ruledOut: readonly (readonly [Situation, RegExp])[] = [
   [{ network: 'none' }, /Phoenix\.PubSub(?!\.Redis|` over Redis|` with `adapter)|DeltaCrdt|Node\.list|:global\.|:ra\b|:nodeup|:erpc/],
   [{ disks: false }, /StatefulSet|disks? that stays?/],
@@ -141,7 +141,7 @@ const ruledOut: readonly (readonly [Situation, RegExp])[] = [
   [{ runs: ['store'] }, /\bRepo\b|\bUPDATE\b/],
 ];
 
-test('no headline, step or code builds on what an answer rules out, with any three answers', () => {
+test('no summary, step or code uses a technology that an answer rules out, for up to three answers', () => {
   const nothingKnown = { dependencies: [], files: new Map<string, string>() };
   const ids = ['runs', 'network', 'disks', 'twice', 'survives'] as const;
   const all = ids.reduce<readonly Situation[]>(
@@ -156,13 +156,13 @@ test('no headline, step or code builds on what an answer rules out, with any thr
       const situation = { kind, ...answers };
       const decision = { situation, recommended: recommendedFor(useOf(situation)!), others: [], assumed: [] };
       const { option, sentence, steps, score } = decision.recommended;
-      // A service that is missing may be worth adding, and then the decision says so.
+      // Skip decisions that explicitly recommend adding a missing service.
       if (/You would have to run/.test(decision.recommended.why)) continue;
       if (!fitsWell(decision)) continue;
       const texts = [sentence, ...steps, ...codeFor(decision, nothingKnown).files.map(({ text }) => text)];
       for (const [given, names] of out)
         for (const text of texts) {
-          // `forward` uses a connection only where there is one, and names the owner otherwise.
+          // Ignore `forward`: it calls another node only if connected, and otherwise returns the owner.
           const [name] = names.exec(text.replace(/^ {2}defp forward\([\s\S]*?:owned_by[\s\S]*?^ {2}end/m, '')) ?? [];
           if (name !== undefined) found.add(`${kind}, ${JSON.stringify(given)}: ${option} (${score}) names ${name}`);
         }
@@ -171,9 +171,9 @@ test('no headline, step or code builds on what an answer rules out, with any thr
   assert.deepEqual([...found], []);
 });
 
-/** What each kind of answer must lead to: the best option for a situation. */
+/** Keyed by test title: situations, each with the option that must be recommended. */
 const laws: Readonly<Record<string, readonly (readonly [Situation, string])[]>> = {
-  'processes that nobody calls are started again, and those with connections stay': [
+  'always-on processes get a ring or saved state, and pinned ones get :syn': [
     [{ kind: 'entity', lives: 'always', count: 100 }, 'hash-ring'],
     [{ kind: 'entity', lives: 'always', twice: 'damage' }, 'local-process'],
     [{ kind: 'entity', lives: 'pinned' }, 'syn'],
@@ -182,38 +182,36 @@ const laws: Readonly<Record<string, readonly (readonly [Situation, string])[]>> 
     [{ kind: 'entity', survives: true, twice: 'damage', runs: ['redis'] }, 'redis'],
     [{ kind: 'entity', survives: true, runs: ['postgres', 'redis'] }, 'local-process'],
   ],
-  'a large table that every request reads is on every node': [
-    [{ kind: 'metadata', twice: 'merges', count: 5_000_000, reads: 'often' }, 'mria'],
-  ],
+  'a large, often read table is replicated with Mria': [[{ kind: 'metadata', twice: 'merges', count: 5_000_000, reads: 'often' }, 'mria']],
   'broadcasts that may be lost and anonymous sessions get no table': [
     [{ kind: 'messaging', survives: false, network: 'none' }, 'redis'],
     [{ kind: 'session', anonymous: true, runs: ['postgres', 'redis'] }, 'signed-cookie'],
   ],
-  'thousands of jobs a second need a queue': [[{ kind: 'job', writesPerSecond: 10_000, twice: 'harmless' }, 'redis']],
+  'thousands of jobs per second get Redis': [[{ kind: 'job', writesPerSecond: 10_000, twice: 'harmless' }, 'redis']],
   'with a database, processes save their state unless it may be lost': [
     [{ kind: 'entity' }, 'local-process'],
     [{ kind: 'entity', survives: false }, 'syn'],
     [{ kind: 'entity', runs: ['none'], count: 500_000 }, 'hash-ring'],
   ],
-  'a process that must be found at once is in no registry that lags': [
+  'a process that must be found immediately gets no eventually consistent registry': [
     [{ kind: 'entity', lives: 'pinned', late: 'now' }, 'local-process'],
     [{ kind: 'entity', lives: 'pinned', late: 'now', count: 200 }, 'global'],
   ],
-  'heavy traffic crosses to each region once': [
+  'heavy messaging across regions gets a relay': [
     [{ kind: 'messaging', survives: false, regions: true, nodes: 20, writesPerSecond: 10_000 }, 'relay'],
     [{ kind: 'messaging', survives: false, regions: true, nodes: 20 }, 'pubsub'],
   ],
-  'jobs queue for a lock': [[{ kind: 'lock', held: 'job' }, 'postgres-lock']],
-  'what runs at once takes slots where they can be counted': [
+  'a lock held for a whole job gets a Postgres lock': [[{ kind: 'lock', held: 'job' }, 'postgres-lock']],
+  'a concurrency limit uses a shared store if there is one, and a share per node otherwise': [
     [{ kind: 'concurrency' }, 'claim'],
     [{ kind: 'concurrency', runs: ['redis'] }, 'redis'],
     [{ kind: 'concurrency', runs: ['none'] }, 'share-per-node'],
   ],
-  'an expensive miss is paid once': [
+  'a cache with costly misses shares its entries between nodes': [
     [{ kind: 'cache', costly: true }, 'pubsub'],
     [{ kind: 'cache', costly: true, runs: ['redis'] }, 'redis'],
   ],
-  'what may be rough is counted on each node, what must be exact in one place': [
+  'approximate rate limits are counted per node, and exact ones centrally': [
     [{ kind: 'rate-limit', runs: ['postgres', 'redis'] }, 'redis'],
     [{ kind: 'rate-limit', runs: ['redis'], twice: 'harmless' }, 'counters-per-node'],
     [{ kind: 'rate-limit' }, 'counters-per-node'],
@@ -231,11 +229,11 @@ const laws: Readonly<Record<string, readonly (readonly [Situation, string])[]>> 
     [{ kind: 'cache', late: 'seconds' }, 'pubsub-cache'],
     [{ kind: 'cache', late: 'seconds', runs: ['none'] }, 'pubsub-cache'],
   ],
-  'a list of who is online leaves the cluster when it is too long for it': [
+  'very large presence lists get batched writes or Redis': [
     [{ kind: 'presence', count: 500_000 }, 'batches'],
     [{ kind: 'presence', count: 500_000, runs: ['redis'] }, 'redis'],
   ],
-  'a cookie is no place for what several devices merge, or what the server reads on its own': [
+  'a signed cookie is not recommended for state that devices merge or the server reads on its own': [
     [{ kind: 'cart', runs: ['none'] }, 'delta-crdt'],
     [{ kind: 'cart', runs: ['none'], twice: 'merges', survives: true }, 'delta-crdt'],
     [{ kind: 'cart', runs: ['embedded'], offline: true, survives: true, shared: false }, 'delta-crdt'],
@@ -277,7 +275,7 @@ const laws: Readonly<Record<string, readonly (readonly [Situation, string])[]>> 
   ],
   'hundreds of nodes do not all broadcast to each other': [[{ kind: 'messaging', nodes: 300, survives: false }, 'relay']],
   'numbers without gaps come from the database': [[{ kind: 'ids', ordered: true }, 'postgres']],
-  'one owner without a SQL database is left to whatever decides already': [
+  'exclusive ownership without a SQL database prefers a service that already runs': [
     [{ kind: 'entity', twice: 'damage', runs: ['kafka'], count: 1_000_000, regions: true }, 'log'],
     [{ kind: 'entity', twice: 'damage', runs: ['store'] }, 'local-process'],
     [{ kind: 'entity', twice: 'damage', runs: ['none'], regions: true, crossRegion: false }, 'separate-clusters'],
@@ -285,13 +283,13 @@ const laws: Readonly<Record<string, readonly (readonly [Situation, string])[]>> 
     [{ kind: 'inventory', runs: ['none'], disks: false }, 'postgres'],
     [{ kind: 'inventory', runs: ['store'] }, 'key-value'],
   ],
-  'what must go on during a partition needs no majority': [
+  'state that must stay available during a partition gets no quorum-based option': [
     [{ kind: 'entity', twice: 'merges', runs: ['none'] }, 'syn'],
     [{ kind: 'entity', twice: 'merges', regions: true, count: 500_000 }, 'hash-ring'],
     [{ kind: 'leader', twice: 'merges', runs: ['none'] }, 'global'],
     [{ kind: 'metadata', twice: 'merges', runs: ['postgres'], count: 2_000_000, writesPerSecond: 20_000, survives: true }, 'batches'],
   ],
-  'settings that may be a minute late are fetched, not agreed on': [
+  'settings that may be minutes stale get polling instead of consensus': [
     [{ kind: 'configuration', runs: ['none'], nodes: 200, late: 'minutes' }, 'polling'],
     [{ kind: 'configuration', runs: ['none'], late: 'seconds' }, 'khepri'],
   ],
@@ -301,7 +299,7 @@ const laws: Readonly<Record<string, readonly (readonly [Situation, string])[]>> 
     [{ kind: 'configuration', late: 'now' }, 'postgres'],
   ],
   'processes that hold connections are not placed by a ring': [[{ kind: 'entity', lives: 'pinned', late: 'now', runs: ['none'] }, 'syn']],
-  'what runs already beats a new stateful cluster, where it gives the guarantee': [
+  'an existing service beats a new Raft cluster if it gives the required guarantee': [
     [{ kind: 'state', runs: ['etcd'] }, 'etcd'],
     [{ kind: 'state', runs: ['store'] }, 'key-value'],
     [{ kind: 'metadata', runs: ['etcd'] }, 'etcd'],
@@ -309,7 +307,7 @@ const laws: Readonly<Record<string, readonly (readonly [Situation, string])[]>> 
     [{ kind: 'lock', runs: ['redis'], twice: 'refused' }, 'redis'],
     [{ kind: 'lock', runs: ['redis'], twice: 'damage' }, 'ra'],
   ],
-  'a key commits with its work, unless a repeat is harmless': [
+  'idempotency keys go in Postgres, or in Redis if a repeat is harmless': [
     [{ kind: 'idempotency', runs: ['postgres', 'redis'] }, 'postgres'],
     [{ kind: 'idempotency', runs: ['redis'], twice: 'harmless' }, 'redis'],
   ],
@@ -322,11 +320,11 @@ const laws: Readonly<Record<string, readonly (readonly [Situation, string])[]>> 
     [{ kind: 'leaderboard', runs: ['postgres', 'redis'] }, 'redis'],
   ],
   'ids that sort by time need no counter': [[{ kind: 'ids', ordered: true, numbering: 'time' }, 'ids']],
-  'a purge reaches every copy': [
+  'a cache that needs purging gets PubSub invalidation or Redis': [
     [{ kind: 'cache', purge: true }, 'pubsub-cache'],
     [{ kind: 'cache', purge: true, network: 'none' }, 'redis'],
   ],
-  'what is held until someone leaves has no expiry': [
+  'hold duration, durability and freshness select the option for places, locks, leaders and similar kinds': [
     [{ kind: 'place' }, 'postgres'],
     [{ kind: 'concurrency', held: 'indefinitely' }, 'postgres'],
     [{ kind: 'place', survives: false }, 'claim'],
@@ -341,38 +339,38 @@ const laws: Readonly<Record<string, readonly (readonly [Situation, string])[]>> 
     [{ kind: 'leaderboard', reads: 'often', late: 'now' }, 'postgres'],
     [{ kind: 'inventory', held: 'indefinitely' }, 'postgres'],
   ],
-  'a best-effort lock takes what is at hand': [
+  'a best-effort lock uses the existing infrastructure': [
     [{ kind: 'best-effort-lock', runs: ['embedded'], disks: false }, 'global'],
     [{ kind: 'best-effort-lock', runs: ['postgres', 'redis'] }, 'redis'],
     [{ kind: 'best-effort-lock', network: 'none' }, 'postgres-lock'],
   ],
-  'a lock for each key is not a leader': [
+  'a per-key lock uses Postgres, Kafka or the key-value store, whichever runs': [
     [{ kind: 'lock' }, 'postgres-lock'],
     [{ kind: 'lock', runs: ['kafka'] }, 'log'],
     [{ kind: 'lock', runs: ['store'] }, 'key-value'],
   ],
-  'what a person holds is a row with an expiry, and no open transaction': [
+  'a lock held for minutes or days gets an expiring record, not an open transaction': [
     [{ kind: 'lock', held: 'moment' }, 'postgres-lock'],
     [{ kind: 'lock', held: 'minutes' }, 'claim'],
     [{ kind: 'lock', held: 'days' }, 'claim'],
     [{ kind: 'inventory', held: 'minutes' }, 'claim'],
     [{ kind: 'lock', held: 'minutes', runs: ['store'] }, 'key-value'],
   ],
-  'what every request reads is copied to each node, unless only the newest will do': [
+  'often read data is cached or replicated, unless reads must be fresh': [
     [{ kind: 'data', reads: 'often' }, 'pubsub-cache'],
     [{ kind: 'data', reads: 'often', late: 'now' }, 'postgres'],
     [{ kind: 'data', reads: 'often', regions: true, gigabytes: 50 }, 'read-replicas'],
   ],
-  'rows that are only added are inserted many at once': [
+  'high-rate measurements are inserted in batches': [
     [{ kind: 'measurements', writesPerSecond: 20_000 }, 'batches'],
     [{ kind: 'measurements', writesPerSecond: 20 }, 'postgres'],
   ],
-  'what is too large for one Raft group is split over many, where no database can be added': [
+  'data too large for one Raft group gets several if no database can be added': [
     [{ kind: 'metadata', runs: ['embedded'], count: 2_000_000 }, 'raft-groups'],
     [{ kind: 'data', runs: ['embedded'], gigabytes: 200 }, 'raft-groups'],
     [{ kind: 'inventory', runs: ['embedded'], gigabytes: 200 }, 'raft-groups'],
   ],
-  'state that must last is copied where no database is there': [
+  'durable state is replicated between nodes if there is no database': [
     [{ kind: 'entity', runs: ['embedded'], survives: true, twice: 'merges', nodes: 30, count: 2_000_000 }, 'ring-copies'],
     [{ kind: 'entity', runs: ['embedded'], survives: true }, 'ra'],
     [{ kind: 'entity', runs: ['embedded'], survives: true, twice: 'merges' }, 'delta-crdt'],
@@ -381,12 +379,12 @@ const laws: Readonly<Record<string, readonly (readonly [Situation, string])[]>> 
     [{ kind: 'metadata', twice: 'harmless', count: 2_000_000, writesPerSecond: 20_000 }, 'hash-ring'],
     [{ kind: 'metadata', runs: ['postgres'], count: 500_000, writesPerSecond: 5_000, survives: true }, 'postgres'],
   ],
-  'events in order and without delay are no jobs': [
+  'ordered, immediate events get PubSub or a log instead of Oban': [
     [{ kind: 'events' }, 'oban'],
     [{ kind: 'events', late: 'now', ordered: true, survives: false }, 'pubsub'],
     [{ kind: 'events', late: 'now', ordered: true, runs: ['postgres', 'kafka'] }, 'log'],
   ],
-  'what may be done twice or lost needs nobody who decides or stores it': [
+  'work that may be duplicated or lost gets the least coordination that the network allows': [
     [{ kind: 'leader', runs: ['postgres'], twice: 'harmless' }, 'every-node'],
     [{ kind: 'leader', runs: ['none'], twice: 'harmless', alone: false }, 'global'],
     [{ kind: 'leader', runs: ['postgres'], twice: 'harmless', alone: false }, 'global'],
@@ -394,7 +392,7 @@ const laws: Readonly<Record<string, readonly (readonly [Situation, string])[]>> 
     [{ kind: 'job', runs: ['none'], twice: 'harmless', network: 'none' }, 'one-instance'],
     [{ kind: 'events', runs: ['postgres'], survives: false }, 'pubsub'],
   ],
-  'what each node can do for itself needs no leader and no cluster': [
+  'work that each node can do alone needs no leader and no cluster': [
     [{ kind: 'leader', alone: true }, 'every-node'],
     [{ kind: 'cluster', nodes: 2, alone: true }, 'no-cluster'],
   ],
@@ -402,7 +400,7 @@ const laws: Readonly<Record<string, readonly (readonly [Situation, string])[]>> 
     [{ kind: 'job', runs: ['postgres'], twice: 'damage', alone: true }, 'oban'],
     [{ kind: 'leader', runs: ['postgres'], twice: 'damage', alone: true }, 'postgres-lock'],
   ],
-  'the state of many devices is written in batches, whatever it is called': [
+  'frequent writes for a million devices are batched, as `last-seen` or `entity`': [
     [{ kind: 'last-seen', count: 1_000_000, writesPerSecond: 10_000 }, 'batches'],
     [{ kind: 'entity', count: 1_000_000, writesPerSecond: 10_000, survives: true }, 'batches'],
   ],
@@ -414,7 +412,7 @@ for (const [law, cases] of Object.entries(laws)) {
   });
 }
 
-test('where nothing fits well, the decision says so, and what would', () => {
+test('if no option fits well, the decision says so and proposes an answer to relax', () => {
   const { nothingFits } = decide({ kind: 'entity', twice: 'damage', runs: ['embedded'], disks: false });
   const { answers, option, score } = nothingFits!.relax[0]!;
   assert.deepEqual([answers, option, score], [{ disks: true }, 'ra', 6]);
@@ -426,11 +424,11 @@ test('whether processes must survive a deploy is asked when no database is there
   assert.equal(decide({ kind: 'entity', runs: ['none'], twice: 'refused' }).next?.id, 'survives');
 });
 
-test('an answer that changes only the code is asked for too', () => {
+test('a question that affects only the code is still listed as an assumption', () => {
   assert.ok(decide({ kind: 'entity', survives: true }).assumed.some(({ question }) => question === 'lives'));
 });
 
-test('a lock has an expiry, and its holder stops in time', () => {
+test('a lock recommendation mentions the expiry, and that a cut-off holder must stop before it', () => {
   for (const runs of ['store', 'none']) {
     const { sentence, partition } = decide({ kind: 'lock', runs: [runs] }).recommended!;
     assert.match(sentence, /expiry/);
@@ -438,7 +436,7 @@ test('a lock has an expiry, and its holder stops in time', () => {
   }
 });
 
-test('events are not spoken of as a chat', () => {
+test('the recommendation for events does not mention chat rooms', () => {
   const { recommended } = decide({ kind: 'events', late: 'now', ordered: true });
   assert.equal(recommended?.option, 'stored-messages');
   assert.doesNotMatch(JSON.stringify(recommended), /\broom/);
@@ -446,7 +444,7 @@ test('events are not spoken of as a chat', () => {
 
 const reportFor = (decision: Decision) => reportOf(decision, { dependencies: [], files: new Map() });
 
-test('no conversation ends in a first screen of more than 500 words, and each shows a function', () => {
+test('every answer is at most 500 words, and shows a function if its code has one', () => {
   for (const decision of conversations) {
     const report = reportFor(decision);
     const [screen, code] = [answerMarkdown(report), shownCode(report.code)];
@@ -455,19 +453,19 @@ test('no conversation ends in a first screen of more than 500 words, and each sh
   }
 });
 
-test('the screen says what has to be started', () => {
+test('the answer lists the processes that must be started', () => {
   for (const answers of [{}, { survives: true }, { survives: true, runs: ['redis'] }]) {
     const report = reportFor(decide({ kind: 'entity', lives: 'always', ...answers }));
     assert.match(answerMarkdown(report), /must start .*Registry.*DynamicSupervisor.*Keeper/);
   }
 });
 
-test('an answer that needs disks which stay says that it assumes them', () => {
+test('a recommendation that needs persistent disks lists them as an assumption', () => {
   const { assumed } = decide({ kind: 'configuration', runs: ['embedded'] });
   assert.ok(assumed.some(({ question }) => question === 'disks'));
 });
 
-test('a routing table with 10,000 changes a second is no plain table in Postgres', () => {
+test('Postgres is ruled out for metadata with 10,000 writes per second', () => {
   const busy = { kind: 'metadata', runs: ['postgres'], writesPerSecond: 10_000 };
   assert.equal(scoreOf(decide(busy), 'postgres'), 0);
   assert.equal(decide(busy).recommended?.option, 'redis');

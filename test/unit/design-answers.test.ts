@@ -17,7 +17,7 @@ const words = (text: string) => text.split(' ');
 const lists = (text: string) => [...words(text).map((id) => [id]), words(text).slice(1)];
 const costs = words('none annoying serious critical');
 
-/** Every choice of format 1, and the limits of its numbers. */
+/** All enum values and numeric limits of the cluster answers in answers format 1. */
 const clusterValues = {
   size: [1, 5, 1_000_000],
   projectedSize: [1, 120, 1_000_000],
@@ -51,7 +51,7 @@ const classValues = {
 const each = (values: object) => Object.entries(values).flatMap(([key, all]) => all.map((value: unknown) => ({ [key]: value })));
 const designOf = (cluster: object, ...classes: object[]) => ({ version: 1, name: 'Shop', app: 'shop', cluster, classes });
 
-test('every answer of format 1 is decided, saved and read back', () => {
+test('every value of answers format 1 can be decided, saved and read back', () => {
   const designs = [
     ...each(clusterValues).map((cluster) => designOf(cluster, { name: 'stock', kind: 'inventory' })),
     ...each(classValues).map((answers) => designOf({}, { name: 'stock', ...answers })),
@@ -65,7 +65,7 @@ test('every answer of format 1 is decided, saved and read back', () => {
   }
 });
 
-test('answers with an equivalent are mapped, and the others are kept', () => {
+test('format 1 answers are mapped to their current equivalents, and the rest are listed in `kept`', () => {
   const cluster = { size: 3, projectedSize: 9, geography: 'regions', network: 'untrusted', platform: 'kubernetes-pods', present: ['oban'] };
   const limits = {
     name: 'limits',
@@ -121,7 +121,7 @@ test('saving one class replaces the old section and keeps the other classes', ()
   assert.equal(upsert(text, savingOne(report(changed), text, project).section).outcome, 'unchanged');
 });
 
-test('a section that was edited by hand stays, and the newer one is what opens', () => {
+test('a hand-edited section is kept, and the newer section is the one read back', () => {
   const before = upsert('', oldSection).text.replace('Old advice.', 'We disagree.');
   const [stock, carts] = savedDecisions(before)[0]!.situations;
   const changed = { ...stock, nodes: 5 };
@@ -134,7 +134,7 @@ test('a section that was edited by hand stays, and the newer one is what opens',
   );
 });
 
-test('the answers of an unfinished step-by-step wizard open', () => {
+test('the saved state of an unfinished step-by-step wizard is read as answers', () => {
   const interview = [
     { step: { ask: 'name' }, value: 'Shop' },
     { step: { ask: 'app' } },
@@ -148,7 +148,7 @@ test('the answers of an unfinished step-by-step wizard open', () => {
   assert.equal(answersOfInterview(undefined), undefined);
 });
 
-test('answers are read as people write them', () => {
+test('answers tolerate variations in case, spelling and number format', () => {
   const cases: readonly (readonly [object, Situation])[] = [
     [
       { offline: 'yes', regions: 'No', disks: 'ON', alone: 'off', survives: 'true' },
@@ -173,7 +173,7 @@ test('answers are read as people write them', () => {
   for (const [written, situation] of cases) assert.deepEqual(readSituation(written), { situation, errors: [] });
 });
 
-test('what is ambiguous or of an unknown version is an error', () => {
+test('ambiguous numbers, duplicate keys and wrong format versions are errors', () => {
   const messages = (input: object) =>
     readAnswers(input)
       .errors.map(({ path, message }) => `${path}: ${message}`)

@@ -1,4 +1,4 @@
-/** What a decision says, in each form in which it is read. */
+/** Tests the Markdown written for decisions, gotchas and investigations. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { createExtractor } from '../../core/elixir/extract';
@@ -17,7 +17,7 @@ import { storedAnswers } from '../support/stored-answers';
 
 const sectionOf = (situation: Situation) => decisionSection(reportOf(decide(situation), { dependencies: [], files: new Map() }));
 
-test('a section carries its answers, whatever they are, and a name cannot break it', () => {
+test('a decision section round-trips its answers, even if the name contains Markdown or markers', () => {
   const answers = { kind: 'inventory', name: 'A | B --> # `c` <d> <!-- netsplit:end -->', runs: ['redis'], nodes: 5, regions: 'unknown' };
   const { situation, errors } = readSituation(answers);
   assert.deepEqual(errors, []);
@@ -48,7 +48,7 @@ const finding: FindingFacts = {
   after: 'if votes >= div(n, 2) + 1 do',
 };
 
-test('a gotcha says what is wrong, what is right and why, below one heading', () => {
+test('a gotcha shows the problem, the wrong code and the right code under the gotchas heading', () => {
   const { body } = gotchaOfFinding(finding);
   assert.match(body, /\*\*Problem\*\*: Half of `n` is not a majority\.\n\nFound in `lib\/shop\/leader\.ex`, line 12\./);
   assert.match(
@@ -60,7 +60,7 @@ test('a gotcha says what is wrong, what is right and why, below one heading', ()
   assert.ok(upsert('# Learnings\n', gotchaOfRule(rule)).text.includes(`${gotchasHeading}\n\n### Half of the members`));
 });
 
-test('an investigation puts first what the rules found in the project', () => {
+test('an investigation ranks first the hypotheses that have findings in the project', () => {
   const symptom = symptoms.find(({ id }) => id === 'duplicate-leaders')!;
   const horde = { ...finding, rule: { ...rule, id: 'horde-quorum-with-auto-members' }, message: 'Each side keeps its quorum.' };
   assert.match(investigationOf(symptom).body, /#### 1\. The election uses the visible nodes/);

@@ -18,13 +18,13 @@ test('a new section goes to the end, after a blank line', () => {
   );
 });
 
-test('an empty file, a file without final line end, a file with only a byte order mark', () => {
+test('upsert handles an empty file, a missing final newline and a lone byte order mark', () => {
   assert.match(upsert('', section).text, /^## Distributed/);
   assert.match(upsert('last line', section).text, /^last line\n\n## Distributed/);
   assert.match(upsert('\uFEFF', section).text, /^\uFEFF## Distributed/);
 });
 
-test('a section of ours is replaced in place, and everything else stays', () => {
+test('a generated section is replaced in place, and the surrounding text is kept', () => {
   const before = '# Learnings\n\nAbove  \n';
   const after = '\n## Below\n\n\tkept   \n\n\n';
   const written = upsert(before, section).text + after;
@@ -38,7 +38,7 @@ test('a section of ours is replaced in place, and everything else stays', () => 
   assert.equal(text.match(/## Distributed design: Shop/g)!.length, 1);
 });
 
-test('writing the same again changes nothing', () => {
+test('upserting the same section again changes nothing', () => {
   const once = upsert('# A\n', section).text;
   const again = upsert(once, section);
   assert.equal(again.outcome, 'unchanged');
@@ -55,7 +55,7 @@ test('CRLF files stay CRLF', () => {
   assert.equal(upsert(replaced.text, newer).outcome, 'unchanged');
 });
 
-test('a formatter that moves white space and bullets does not hide the section', () => {
+test('a section is still recognised after a formatter changes its whitespace and bullets', () => {
   const formatted = upsert('# A\n', section).text.replace(/^- /gm, '* ').replace('First version.\n', 'First version.\n\n\n');
   const { outcome, text } = upsert(formatted, newer);
   assert.equal(outcome, 'replaced');
@@ -83,14 +83,14 @@ for (const [name, damage] of [
       `${text.replace('<!-- netsplit:end decision/shop -->\n', '')}\nTheir own words.\n\n<!-- netsplit:end decision/shop -->\n`,
   ],
 ] as const) {
-  test(`when ${name}, nothing is destroyed: the new section is added and a note says so`, () => {
+  test(`when ${name}, the old section is kept and the new one is appended with a note`, () => {
     const damaged = damage(upsert('# A\n', section).text);
     const { text, outcome, notes } = upsert(damaged, newer);
     assert.equal(outcome, 'appended');
     assert.ok(text.startsWith(damaged));
     assert.equal(notes.length, 1);
     assert.match(notes[0]!, /left unchanged/);
-    // From then on the new one is ours: it is replaced, and does not multiply.
+    // Later upserts replace the appended section instead of adding more copies.
     const again = upsert(text, section);
     assert.equal(again.outcome, 'replaced');
     assert.ok(again.text.startsWith(damaged));
@@ -98,7 +98,7 @@ for (const [name, damage] of [
   });
 }
 
-test('a heading that a person gave is kept', () => {
+test('a heading renamed by the user is kept', () => {
   const renamed = upsert('', section).text.replace('## Distributed design: Shop', '## How the shop replicates');
   const { text, outcome } = upsert(renamed, newer);
   assert.equal(outcome, 'replaced');
@@ -106,12 +106,12 @@ test('a heading that a person gave is kept', () => {
   assert.doesNotMatch(text, /Distributed design/);
 });
 
-test('a new heading of ours replaces our old one only through its marker', () => {
+test('upserting with a different heading adds no second heading', () => {
   const { text } = upsert(upsert('', section).text, { ...newer, heading: '## Distributed design: Shop 2' });
   assert.equal(text.match(/^## /gm)!.length, 1);
 });
 
-test('of several whole copies the last is updated, and a note says so', () => {
+test('if a section occurs twice, the last copy is updated, with a note', () => {
   const once = upsert('', section).text;
   const { text, notes } = upsert(`${once}\n${once}`, newer);
   assert.ok(text.startsWith(once));
@@ -125,7 +125,7 @@ test('a heading without markers is left alone, and a note says so', () => {
   assert.match(notes[0]!, /without Netsplit’s markers/);
 });
 
-test('sections of other ids are not touched, and entries gather under their parent heading', () => {
+test('entries are grouped under their parent heading, and sections with other ids are untouched', () => {
   const gotcha = (id: string): Section => ({ id: `gotcha/${id}`, heading: `### ${id}`, parent: '## Gotchas', body: `About ${id}.` });
   const first = upsert('# A\n', gotcha('one'));
   assert.match(first.text, /^# A\n\n## Gotchas\n\n### one\n/);
@@ -140,7 +140,7 @@ test('sections of other ids are not touched, and entries gather under their pare
   assert.match(third.text, /About two\./);
 });
 
-test('a parent heading inside fenced code is no heading, and a comment in code does not end the parent', () => {
+test('`#` lines inside fenced code neither start nor end a parent section', () => {
   const entry: Section = { id: 'gotcha/x', heading: '### x', parent: '## Gotchas', body: 'x' };
   assert.match(upsert('```\n## Gotchas\n```\n', entry).text, /```\n\n## Gotchas\n\n### x/);
   const text = upsert('## Gotchas\n\n~~~elixir\n# a comment\n~~~\n\nend of it\n\n# Next\n', entry).text;
@@ -185,7 +185,7 @@ const markdown = fc
   .tuple(lines, fc.constantFrom('\n', '\r\n', '\n\n', '\r'), fc.boolean())
   .map(([all, eol, final]) => all.join(eol) + (final ? eol : ''));
 
-test('law: upsert keeps everything else to the byte, on arbitrary Markdown around it', () => {
+test('law: upsert preserves arbitrary surrounding Markdown byte for byte', () => {
   fc.assert(
     fc.property(markdown, markdown, fc.string(), fc.string(), (above, below, one, two) => {
       const first = upsert(above, { ...section, body: one });
@@ -208,7 +208,7 @@ test('law: upsert keeps everything else to the byte, on arbitrary Markdown aroun
   );
 });
 
-test('answers are read back, also when somebody lost the end of the section', () => {
+test('embedded answers are read back even if the end marker is missing', () => {
   const answers = { a: '-->', b: '--', c: '---', d: '<!-- netsplit:end -->' };
   const written = upsert('', { ...section, body: embed('answers', answers) }).text;
   assert.doesNotMatch(embed('answers', answers).slice(4, -3), /--|>/);
@@ -218,7 +218,7 @@ test('answers are read back, also when somebody lost the end of the section', ()
   assert.deepEqual(storedAnswers(written.replace('netsplit:answers {', 'netsplit:answers {{')), []);
 });
 
-test('ids made from names', () => {
+test('slug turns names into section ids', () => {
   assert.deepEqual(['Stock ledger', '  Ünï  Cödé ', '日本', '!!!', 'a--b'].map(slug), [
     'stock-ledger',
     'uni-code',

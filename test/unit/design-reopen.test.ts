@@ -1,4 +1,4 @@
-/** A saved decision reopens as what it chose, whatever the advice is today. */
+/** A saved decision must reopen with the option that it chose, even if the recommendation has since changed. */
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import test from 'node:test';
@@ -24,7 +24,7 @@ function opened(text: string, index = 0) {
   return reopen(situations[index]!, choices[index], project);
 }
 
-test('the records of earlier releases name their option', () => {
+test('the chosen option is read from decisions saved by earlier releases', () => {
   for (const [release, option] of Object.entries({
     '61b35b8': 'local-cache',
     e4dcad4: 'postgres',
@@ -45,7 +45,7 @@ test('an option that is ruled out today reopens and is saved again, also after r
   }
 });
 
-test('an assumption that is no longer the default is restored and named', () => {
+test('a saved assumption that differs from the current default is restored, with a notice', () => {
   const stored = embed('decision', { option: 'global', assumed: { twice: 'harmless' } });
   for (const assumption of [stored, '- **Assumed**: Duplicates do no harm. If duplicates do damage, choose “Oban”.']) {
     const { decision, notice } = opened(record(digest, assumption, `**Decision**: ${globalLine}`));
@@ -54,7 +54,7 @@ test('an assumption that is no longer the default is restored and named', () => 
   }
 });
 
-test('a changed answer changes the assumptions that follow from it', () => {
+test('changing an answer drops the saved assumptions that depend on it', () => {
   const { choices } = savedDecisions(save(fresh(digest)))[0]!;
   assert.equal(reopen({ ...digest, partition: 'continue' }, choices[0], project).decision.situation.twice, undefined);
 });
@@ -92,7 +92,7 @@ test('saving another option reports and records what it replaces', () => {
   assert.equal(opened(after).notice, undefined);
 });
 
-test('a record shows one page, and keeps its date and the state before the decision', () => {
+test('a saved decision has under 550 visible words, and keeps its original date and project state when saved again', () => {
   const stock = { kind: 'inventory', runs: ['none'] };
   const later = reportOf(decide(stock), { ...project, dependencies: ['ra'], now: Date.UTC(2027, 0, 1) });
   const text = save(later, save(fresh(stock)));

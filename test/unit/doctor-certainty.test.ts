@@ -1,4 +1,4 @@
-/** How sure doctor is of each cause of an error, and which errors get none. */
+/** Tests the likelihood that `doctor` assigns to each cause of an error, and which errors get no cause. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { hypotheses } from '../../doctor/causes';
@@ -26,7 +26,7 @@ const deadlock = '** (Postgrex.Error) ERROR 40P01 (deadlock_detected) deadlock d
 const pool = '** (DBConnection.ConnectionError) connection not available and request was dropped from queue after 2950ms.';
 const missing = 'children-in-wrong-order? application-not-started? process-not-in-tree?';
 
-/** A log and all its causes: `!` is certain, and `?` possible. */
+/** Each log with all its expected causes. The suffix `!` means certain, `?` possible, and none likely. */
 const cases: readonly (readonly [log: string, causes: string])[] = [
   ['ll_alloc: Cannot allocate 1073741887 bytes of memory (of type "port_tab").', 'vm-table-too-large!'],
   ['eheap_alloc: Cannot allocate 1073741887 bytes of memory (of type "old_heap").', 'node-out-of-memory!'],
@@ -114,7 +114,7 @@ const cases: readonly (readonly [log: string, causes: string])[] = [
 ];
 
 for (const collector of ['as written', 'kubectl', 'Docker', 'wrapped at words']) {
-  test(`an error has the causes that its details allow: ${collector}`, () => {
+  test(`the details of an error determine its causes and their likelihood: ${collector}`, () => {
     assert.deepEqual(
       cases.map(([log]) => [log, marked(collectors[collector]!(log))]),
       cases,
@@ -122,7 +122,7 @@ for (const collector of ['as written', 'kubectl', 'Docker', 'wrapped at words'])
   });
 }
 
-test('a line with several causes cannot claim certainty without a detail', () => {
+test("one of a log line's several causes is certain only if a detail in the line supports it", () => {
   const read = (claim: Suspicion) => {
     const line: KnownLine = { origin: 'A: test', causes: ['a', 'b'], forms: ['failed: <reason>'], suggests: () => [claim] };
     const scanner = createScanner([line]);
@@ -136,20 +136,20 @@ test('a line with several causes cannot claim certainty without a detail', () =>
   assert.deepEqual(read(shownBy('full', certain('a'))), ['a!']);
 });
 
-test('every line names its origin, and causes of the catalogue', () => {
+test('every known log line has an origin and refers only to existing causes', () => {
   for (const { origin, causes, forms } of symptoms.flatMap(({ lines = [] }) => lines)) {
     assert.match(origin, /^\w.*: \w/, forms[0]);
     for (const cause of causes) assert.ok(hypotheses.has(cause), cause);
   }
 });
 
-test('causes that fit equally well are announced as such', () => {
+test('the diagnosis says when several causes are equally likely', () => {
   assert.match(undecidedText(diagnoseText(pool)) ?? '', /^3 causes fit/);
   assert.match(undecidedText(diagnoseText('** Node a@b not responding **')) ?? '', /^3 causes fit/);
   assert.equal(undecidedText(diagnoseText(deadlock)), undefined);
 });
 
-test('an error with a new pid each time is one piece of evidence', () => {
+test('repeats of an error with different pids are counted as one piece of evidence', () => {
   const { causes, unknown } = diagnoseText(Array.from({ length: 600 }, (_, n) => call(`#PID<20.${n}.0>`, 'no process')).join('\n'));
   assert.deepEqual([causes[0]?.evidence.map(({ log }) => log?.count), unknown], [[600], []]);
 });

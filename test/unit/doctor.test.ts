@@ -12,7 +12,7 @@ const idsOf = (log: string, project?: KnownProject) => diagnoseText(log, project
 const logOf = (title: string) => failingLogs[title]![0];
 
 for (const [collector, change] of Object.entries(collectors)) {
-  test(`known lines give their causes, and others none: ${collector}`, () => {
+  test(`failing logs give their expected causes, and a healthy log gives none: ${collector}`, () => {
     const firstCauses = Object.entries(failingLogs).map(([title, [log, ...causes]]) => [title, idsOf(change(log)).slice(0, causes.length)]);
     const expected = Object.entries(failingLogs).map(([title, [, ...causes]]) => [title, causes]);
     assert.deepEqual(Object.fromEntries(firstCauses), Object.fromEntries(expected));
@@ -29,13 +29,13 @@ test('a line is recognised and quoted whole wherever it is wrapped', () => {
   }
 });
 
-test('a shell names its target without quotes on a line of its own', () => {
+test('an unquoted "Could not connect to" is recognised as a remote shell error only on a line of its own', () => {
   for (const line of ['Could not connect to shop@web', 'Could not connect to node shop@web'])
     assert.equal(idsOf(`Erlang/OTP 28 [erts-16]\n${line}\n`)[0], 'shell-target-not-running');
   assert.deepEqual(idsOf('[error] Could not connect to postgres@db after 3 attempts'), []);
 });
 
-test('a line that gives the reason leaves no guesses about the failed connection', () => {
+test('a log line with the reason for a failed connection suppresses the generic guesses', () => {
   for (const title of ['short names', 'a rollout', 'no name', 'two creators', 'no Ra system', 'a shell with a short name'])
     assert.equal(idsOf(logOf(title)).length, 1, title);
   assert.deepEqual(idsOf(`${logOf('short names')}\niex(shop@web)1> Node.list()\n[]`), ['short-name-dials-long']);
@@ -43,17 +43,17 @@ test('a line that gives the reason leaves no guesses about the failed connection
   assert.deepEqual(idsOf(logOf('another cookie')), ['cookies-differ', 'cookie-read-as-flag', 'cookie-changed-at-runtime']);
 });
 
-test('a failure that is over does not stand before one that lasts', () => {
+test('an ongoing failure ranks above one that has ended', () => {
   const log = `${logOf('a rollout')}\n[libcluster:k8s] unable to connect to :"shop@10.0.1.6"`;
   assert.deepEqual(idsOf(log).slice(0, 3), ['base-name-differs', 'cookies-differ', 'port-blocked']);
 });
 
-test('the connection of one pod does not excuse the failure of another', () => {
+test("one pod's successful connection does not cancel another pod's failure", () => {
   const log = 'a-1 | [libcluster:x] unable to connect to :"c@10.0.0.3"\nb-1 | [libcluster:x] connected to :"c@10.0.0.3"';
   assert.equal(idsOf(log)[0], 'base-name-differs');
 });
 
-test('chunks, blocks and long lines change neither lines nor counts', () => {
+test('chunked input and very long lines give correct line numbers and counts', () => {
   const line = '** Hostname 10.0.1.5 is illegal **';
   const filler = (index: number) => 'x'.repeat(index % 97);
   const log = Array.from({ length: 6000 }, (_, index) => `${filler(index)}\r\n${line}`).join('\r\n');
@@ -64,7 +64,7 @@ test('chunks, blocks and long lines change neither lines nor counts', () => {
   assert.deepEqual(diagnoseText(log.replaceAll('\r\n', '')).causes[0]?.evidence, evidence(6000, 1));
 });
 
-test('each input has its own name and line numbers, and they are read together', () => {
+test('several log files are diagnosed together, each with its own name and line numbers', () => {
   const doctor = createDoctor();
   doctor.open('a.log');
   doctor.push('boot\n[libcluster:k8s] unable to connect to :"b@10.0.0.2"');
@@ -79,7 +79,7 @@ test('each input has its own name and line numbers, and they are read together',
   );
 });
 
-test('a line with very many names says that some were left out', () => {
+test('the diagnosis notes when a log message occurs with more than 500 different names', () => {
   const log = Array.from({ length: 600 }, (_, index) => `** Hostname h${index}.local is illegal **`).join('\n');
   assert.match(diagnoseText(log).unknown.join(), /more than 500 different names/);
 });
@@ -181,7 +181,7 @@ const shortNames: Contradiction = {
   deployments: [0],
 };
 
-test('the files move causes up and down, but not what the log proves', () => {
+test('project files reorder the causes, but do not override what the log proves', () => {
   const alone = logOf('a failed connection alone');
   const [first] = diagnoseText(alone, projectWith({}, { contradictions: [shortNames] })).causes;
   assert.equal(first?.id, 'short-name-dials-long');
@@ -200,7 +200,7 @@ test('the files move causes up and down, but not what the log proves', () => {
   assert.equal(idsOf(logOf('an IPv6 peer'), projectWith({ addressFamily: known('ipv6') })).at(-1), 'ipv6-without-inet6');
 });
 
-test('a fault in the files is a cause of the project, and none of a healthy or unrelated log', () => {
+test("a problem in project files appears in the project's diagnosis, but not for a healthy or unrelated log", () => {
   const finding = { rule: shortNames.rule, message: 'Short.', path: place.path, line: place.line };
   const project = { ...projectWith({}, { contradictions: [shortNames] }), findings: [finding] };
   assert.deepEqual(
@@ -211,7 +211,7 @@ test('a fault in the files is a cause of the project, and none of a healthy or u
   assert.deepEqual(idsOf(logOf('Swoosh'), project), ['swoosh-local-storage']);
 });
 
-test('a fix leaves out what the files already do, and is the remedy of a finding that shows the cause', () => {
+test("doctor's advice omits what the project already does, and reuses the advice of a matching finding", () => {
   const fixIn = (project: KnownProject, log = '** Hostname 10.0.1.2 is illegal **') => diagnoseText(log, project).causes[0]?.fix ?? '';
   assert.match(fixIn(projectWith({})), /^Export/);
   assert.match(fixIn(projectWith({ distribution: known('long') })), /^Check .* `rel\/env\.sh\.eex` already asks for long names\.$/);
@@ -220,7 +220,7 @@ test('a fix leaves out what the files already do, and is the remedy of a finding
   assert.equal(fixIn(projectWith({}, { contradictions })), 'In `rel/env.sh.eex`: Use `name`.');
 });
 
-test('disconnects by :global are put down to a deploy only soon after a SIGTERM', () => {
+test('disconnects by :global are attributed to a deploy only soon after a SIGTERM', () => {
   const firstAt = (time: string) =>
     idsOf(`10:00:00.000 [notice] SIGTERM received\n${time} [warning] ${logOf('overlapping partitions')}`)[0];
   assert.deepEqual(['10:00:04.000', '10:20:00.000'].map(firstAt), ['node-left-in-deploy', 'overlapping-partitions']);

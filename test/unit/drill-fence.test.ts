@@ -1,4 +1,4 @@
-/** What a scenario of a drill still reports after something has met the fence. */
+/** Tests what a drill scenario reports after the fence has blocked something. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { behindFence } from '../../lab/drill/fenced';
@@ -8,7 +8,7 @@ const met = (at: number, blocksCalls = false): DrillEvent[] => [{ type: 'fence',
 const passed = { doubt: undefined as string | undefined, failures: [], notes: [] };
 const failed = { ...passed, failures: ['crash'] };
 
-test('a failure after a refusal is no finding, also in a later scenario, but one before it is', () => {
+test('a failure after the fence blocked something is dropped, even in a later scenario, but an earlier failure is kept', () => {
   for (const at of [5, 15]) {
     const { failures, doubt } = behindFence(met(at), 10, 20, failed);
     assert.deepEqual(failures, []);
@@ -17,7 +17,7 @@ test('a failure after a refusal is no finding, also in a later scenario, but one
   assert.deepEqual(behindFence(met(25), 10, 20, failed), failed);
 });
 
-test('without a failure a refusal is a note, and leaves only a scenario with written calls in doubt', () => {
+test("without a failure, a fence block is only a note, unless it blocks the scenario's own calls", () => {
   const text = 'The application tried to run git, and the fence stopped it.';
   assert.deepEqual(behindFence(met(15), 10, 20, passed), { ...passed, notes: [text] });
   assert.ok(behindFence(met(15, true), 10, 20, passed).doubt?.startsWith(text));

@@ -1,4 +1,4 @@
-/** The picture of a drill shows what its headline names, in red, at the nodes and the time concerned. */
+/** A drill's picture must show the failure in its headline in red, on the right nodes and at the right time. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import type { Row, Span } from '../../core/picture/types';
@@ -11,7 +11,7 @@ import { mixtureOf } from '../../lab/oracles/drill/mixture';
 import { deployOf, headlines, plain } from '../support/drill-headlines';
 import { historyOf, processOf } from '../support/drill-model';
 
-/** Each failure with what is red in its scene at its time. */
+/** Returns each failure with the spans that are red in its scene at the time of the failure. */
 function drawn(history: DrillHistory) {
   const result = judge(history);
   const { failures, scenes } = pictureOf(history, result);
@@ -43,7 +43,7 @@ for (const kind of Object.keys(ruleOf) as (keyof typeof ruleOf)[]) {
   });
 }
 
-test('more failures than the picture has rows for are all drawn', () => {
+test("every failure is drawn, even beyond the picture's row limit", () => {
   const modules = [...'ABCDEFGHI'].map((letter) => `Shop.${letter}`);
   const history = historyOf(plain, [
     {
@@ -58,7 +58,7 @@ test('more failures than the picture has rows for are all drawn', () => {
   );
 });
 
-test('in a deploy, what one version alone has too is not red', () => {
+test('in a deploy, a crash that also occurs without mixed versions is not red', () => {
   const history = deployOf((cluster, isMixed) => {
     cluster.report('b', { kind: 'crash', module: 'Cache', reason: 'boom', place: processOf('Cache').place! });
     if (isMixed) cluster.emit({ type: 'calls', since: cluster.at, node: 'c', outcomes: [{ call: 0, key: 1, error: '(KeyError)' }] });
@@ -69,7 +69,7 @@ test('in a deploy, what one version alone has too is not red', () => {
   );
 });
 
-test('a long value shows how it differs', () => {
+test('a long observed value is labelled with the elements that it lost', () => {
   const observed = { text: `[${'1, '.repeat(40)}…]`, digest: 'd0', lost: { count: 2, some: ['41', '42'] } };
   const history = historyOf({ ...plain, data: 'state' }, [{ distort: (look, label) => (label === 'c' ? { ...look, observed } : look) }]);
   assert.ok(drawn(history)[0]?.red.includes('c: observed: lost 2: 41, 42'));
@@ -80,7 +80,7 @@ test('nothing is red in the picture of a correct application', () => {
   assert.doesNotMatch(JSON.stringify(pictureOf(history, judge(history))), /isBlamed/);
 });
 
-test('a headline says what happened, without the fault', () => {
+test('a headline states the failure without the injected fault', () => {
   for (const [kind, expected] of [
     ['overlap', 'Two leaders: b and c'],
     ['write-missing', '2 of 15 writes are missing from all() on node c'],

@@ -1,4 +1,4 @@
-/** What the picture of a drill shows, from histories written by hand. */
+/** Tests the picture of a drill, using synthetic histories. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { sourceLinks } from '../../cli/src/drill/links';
@@ -33,7 +33,7 @@ const blamedOf = ({ summaries }: Scene) =>
   summaries.flatMap(({ title, spans }) => spans.flatMap(({ kind, isBlamed }) => (isBlamed ? [`${title} ${kind}`] : [])));
 const job = (label: string) => holding(label, 'Shop.Job', [':job']);
 
-test('a failure shows its scenario, with the nodes of a side together and both leaders', () => {
+test('a two-leader failure shows its scenario, with lanes grouped by side of the cut and both leaders', () => {
   const picture = draw(twoLeaders());
   const [failure] = picture.failures;
   const scene = picture.scenes[failure!.scene!]!;
@@ -81,20 +81,20 @@ test('a scenario is shown from just before its first step, unless the failure ca
   assert.deepEqual(windows(1000), ['0-9000']);
 });
 
-test('the steps end with the failure', () => {
+test("a failure's list of steps ends with the failure itself", () => {
   const steps = [{ at: 100, text: 'a is killed' }];
   const [failure] = draw(storyOf([scenario(0, 'kill'), ...boot('ab')], [{ steps, details: [':job has no holder'] }])).failures;
   assert.deepEqual(failure?.steps, [...steps, { at: 900, text: ':job has no holder' }]);
 });
 
-test('a dead holder that a registry still lists is no holder, until another node takes over', () => {
+test('a name whose holder was killed shows no holder until a takeover, even if a registry still lists it', () => {
   const stale = { names: job('a').names };
   const scene = sceneWith(look(2000, { a: job('a'), b: stale }), look(2950, {}), node(3000, 'a', 'killed'), look(5000, { b: job('b') }));
   assert.deepEqual(spansOf(scene.summaries[0]), ['2000-3000 one', '3000-5000 none no holder', '5000-9000 one']);
   assert.deepEqual(scene.lanes[0]?.marks, [{ at: 3000, kind: 'kill', detail: 'killed' }]);
 });
 
-test('a frozen node keeps its role, a holder that finished leaves no gap, and a twin is told from a holder', () => {
+test("a frozen node keeps its role, a holder's normal exit leaves no gap, and a process that lost its name is drawn as a twin", () => {
   const frozen = sceneWith(look(2000, { a: leads('a') }), node(3000, 'a', 'frozen'), look(5000, { b: leads('b') }));
   assert.equal(spansOf(frozen.summaries[0])?.at(-1), '5000-9000 many 2 at once: a, b');
   const report = { kind: 'holder-down', pid: 'a/:job', reason: ':normal' } as const;
@@ -108,7 +108,7 @@ test('a frozen node keeps its role, a holder that finished leaves no gap, and a 
   assert.deepEqual(spansOf(rowOf(twin, 'a', ':job')), ['2000-4000 holds :job', '4000-9000 twin runs on without its name']);
 });
 
-test('views, observed values, invariants and calls that hang show what each node has', () => {
+test('membership views, observed values, invariants and blocked calls are shown per node', () => {
   const scene = firstScene(staysSplit());
   assert.deepEqual(
     scene.summaries.map((row) => `${row.title}: ${row.spans.at(-1)?.label}`),
@@ -135,7 +135,7 @@ test('nine nodes, 450 names, 10,000 writes and repetitions make a small picture 
   assert.ok(htmlOf([picture]).length < 40_000);
 });
 
-test('what flaps hundreds of times is joined, and what was wrong still shows', () => {
+test('hundreds of alternating states are merged into at most 100 spans that still show the problem', () => {
   const flaps = Array.from({ length: 400 }, (_, index): DrillEvent[] => {
     const at = 2000 + 15 * index;
     const outcome = index % 2 ? 'acknowledged' : 'indeterminate';
@@ -170,7 +170,7 @@ test('of many modules, the one that failed is drawn first, and the rest are coun
   assert.equal(scene.summaries.length + scene.namesNotDrawn, 40);
 });
 
-test('a long wait is shortened, and markers at one time stand apart within the chart', () => {
+test('the time axis compresses long waits, and simultaneous markers are spread apart within the chart', () => {
   const scale = scaleOf(sceneWith(node(20_000, 'a', 'killed'), look(50_000, {})), [12_000]);
   assert.deepEqual(scale.skipped.at(-1), { from: 21_500, to: 48_500 });
   assert.deepEqual(
@@ -180,7 +180,7 @@ test('a long wait is shortened, and markers at one time stand apart within the c
   assert.deepEqual(spread([0, 0, 50, 50, 50, 99, 100], 5), [0, 5, 45, 50, 55, 95, 100]);
 });
 
-test('a drill that was interrupted at once, and no drill at all, have a picture', () => {
+test('the picture renders for an immediately interrupted drill and for no drills', () => {
   const { history, result } = storyOf([scenario(0, 'cut'), node(0, 'a', 'booting'), links(0, 'silent', 'a', 'b')]);
   const stopped = { why: 'interrupted', message: 'Interrupted.' } as const;
   const html = htmlOf([draw({ history: { ...history, stopped }, result }), draw({ history: { ...history, clusters: [] }, result })]);
@@ -189,7 +189,7 @@ test('a drill that was interrupted at once, and no drill at all, have a picture'
   assert.match(htmlOf([]), /No drill ran/);
 });
 
-test('a drill that only survived has no sign of a pass, and says first what was not watched', () => {
+test('a `survived` drill is not shown as passed, and lists what was not watched before its scenarios', () => {
   const { history, result } = storyOf([scenario(0, 'cut'), ...boot('abc')]);
   const scenarios = result.scenarios.map((each) => ({ ...each, status: 'survived' as const }));
   const body = htmlOf([draw({ history, result: { ...result, status: 'survived', scenarios } })]).split('<body>')[1]!;
@@ -197,7 +197,7 @@ test('a drill that only survived has no sign of a pass, and says first what was 
   assert.match(body, /Not a pass.*Not watched.*Scenarios/s);
 });
 
-test('in a job of GitHub or GitLab the file links to the lines of the commit', () => {
+test('in GitHub or GitLab CI, the picture links to source lines at the commit', () => {
   const cwd = process.cwd();
   const github = { GITHUB_SERVER_URL: 'https://github.example', GITHUB_REPOSITORY: 'acme/shop', GITHUB_SHA: 'abc', GITHUB_WORKSPACE: cwd };
   const gitlab = { CI_PROJECT_URL: 'https://gitlab.example/acme/shop', CI_COMMIT_SHA: 'abc', CI_PROJECT_DIR: cwd };
@@ -209,13 +209,13 @@ test('in a job of GitHub or GitLab the file links to the lines of the commit', (
   assert.equal(linksIn({})({ path: 'a.ex', line: 2 }), undefined);
 });
 
-test('the label of a long name keeps its key', () => {
+test('a truncated registry name keeps its key', () => {
   const agent = holding('a', 'Shop.Agent', ['{Shop.DistributedRegistry, "agent1"}']);
   const html = htmlOf([draw(storyOf([scenario(0, 'kill'), ...boot('abc'), look(5000, { a: agent }), look(9000, {})]))]);
   assert.match(html, />…\w+Registry, (?:"|&quot;|&#34;)agent1(?:"|&quot;|&#34;)\}<\/text>/);
 });
 
-test('the verdict counts as the report does: once for each rule and line, by severity', () => {
+test("the picture's verdict counts failures once per rule and line, by severity", () => {
   const picture = draw(twoLeaders());
   const failure = picture.failures[0]!;
   const failures = [failure, { ...failure, scenario: 'freeze' }, { ...failure, rule: 'drill-process-crashes', severity: 'warning' }];
@@ -235,14 +235,14 @@ test('a deploy shows the version of each running node, and when the migrations e
   assert.equal(sceneAfter({ at: 2000, type: 'migrated', error: 'locked' }).summaries[0]?.spans[1]?.detail, 'migration failed: locked');
 });
 
-test('a cut from the database is in the lane of its node', () => {
+test('a database cut is drawn in the lane of the affected node', () => {
   const states = ['silent', 'closed', 'open'] as const;
   const scene = sceneWith(...states.map((state, index): DrillEvent => ({ at: 2000 * (index + 1), type: 'database', node: 'b', state })));
   assert.deepEqual(spansOf(rowOf(scene, 'b', 'database')), ['2000-4000 silent connections silent', '4000-6000 closed connections closed']);
   assert.deepEqual([rowOf(scene, 'a', 'database'), scene.cuts], [undefined, []]);
 });
 
-test('a change fails for as long as it takes, and a read until it works again or its node ends', () => {
+test('a failed change is drawn for its duration, and a failed read until it succeeds or its node dies', () => {
   const made = (since: number, call: number, error?: string): DrillEvent => ({
     at: since + 100,
     since,

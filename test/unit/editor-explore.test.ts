@@ -1,10 +1,10 @@
-/** What the editor passes to a drill that explores, and what it lists first. */
+/** Tests the arguments that the editor passes to `drill --explore`, and the function list that it shows for confirmation. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { listingOf, parseSurvey } from '../../client/src/drill/survey';
 import { argumentsOf } from '../../client/src/lab/settings';
 
-test('the settings shape an exploration, but never start one', () => {
+test('exploration flags in the settings apply only to a run that already has `--explore`', () => {
   const shaping = ['--explore-with=Shop.pay/1', '--seed', '7', '--explore-without', 'Shop'];
   const settings = ['--explore', ...shaping, '--nodes', '2'];
   assert.deepEqual(argumentsOf('drill', ['a.drill.exs'], settings), ['a.drill.exs', '--nodes', '2']);
@@ -12,7 +12,7 @@ test('the settings shape an exploration, but never start one', () => {
   assert.ok(argumentsOf('race', [], ['--seed', '7']).includes('7'));
 });
 
-test('only functions that are not confirmed are listed, and a long list says how many it hides', () => {
+test('only unconfirmed functions are listed, and a truncated list gives the number omitted', () => {
   const functions = Array.from({ length: 30 }, (_, index) => `Shop.add/${index}`);
   const survey = { functions, leftOut: [{ name: 'Shop.pay/1', reason: 'it opens a port' }] };
   assert.equal(listingOf(survey, [...functions, 'Shop.gone/0']), undefined);
@@ -24,6 +24,6 @@ test('only functions that are not confirmed are listed, and a long list says how
   assert.ok(all.whole.includes(functions.join('\n')));
 });
 
-test('other output is not taken for an empty list', () => {
+test('parseSurvey returns undefined for unrelated output', () => {
   for (const text of ['', 'Usage: netsplit drill', 'null', '{"findings":[]}']) assert.equal(parseSurvey(text), undefined);
 });

@@ -1,4 +1,4 @@
-/** In VS Code no message advises a flag of the command line. */
+/** Messages shown in VS Code must not advise command-line flags. */
 import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import test from 'node:test';
@@ -20,11 +20,11 @@ const flagsIn = (text: string, command: string) =>
 const command = /netsplit [a-z]+ [^`.]*--[a-z]/;
 const advice = 'Give the flag a wording in client/webview/wording.ts, and keep it out of what follows a colon in its sentence.';
 
-test('the editor has a wording for each flag that a message of the lab names', () => {
+test('every flag in a lab message has an editor wording', () => {
   const messages = ['lab', 'cli/src/lab', 'cli/src/race', 'cli/src/drill'].flatMap(messagesIn);
   assert.ok(messages.some(({ text }) => text.includes('--settle')));
   const left = messages.flatMap(({ file, text }) => {
-    // These answer flags and files that the user wrote in the setting `arguments`.
+    // Skip errors about flags and files that the user wrote in the `arguments` setting.
     if (/\/(?:options|flags)\.ts$/.test(file) && /^`--|`--render`/.test(text)) return [];
     if (file.endsWith('/next-command.ts')) return [];
     const own = tools.filter((tool) => file.includes(tool));
@@ -36,20 +36,20 @@ test('the editor has a wording for each flag that a message of the lab names', (
   assert.deepEqual(left, [], `${advice}\n${left.join('\n')}`);
 });
 
-test('and for each that a diagnosis, the wizard or the page of a rule names', () => {
+test('every flag in a diagnosis, the wizard or a rule page has an editor wording', () => {
   const pages = readdirSync('docs/rules').map((name) => ({ file: name, text: readFileSync(`docs/rules/${name}`, 'utf8') }));
   const messages = [...['doctor', 'design/decide', 'design/evaluate', 'client/src', 'core/teach'].flatMap(messagesIn), ...pages];
   const left = messages.flatMap(({ file, text }) => {
     const tool = tools.find((each) => file.startsWith(`${each}-`));
     const shown = inEditor(text, tool);
-    // Other programs have flags of the same names, but within their commands.
+    // Other programs have flags with the same names, so ignore code spans that hold a whole command.
     const isAdvised = file.startsWith('doctor') && flagsIn(shown.replace(/`[^-`][^`]*`/g, ''), 'doctor').length > 0 && /\.$/.test(shown);
     return command.test(shown) || isAdvised || (tool && flagsIn(shown, tool).length > 0) ? [`${file}: ${shown}`] : [];
   });
   assert.deepEqual(left, [], `${advice}\n${left.join('\n')}`);
 });
 
-test('no flag is left in the result and the picture of a drill, whatever has failed', () => {
+test("in the editor, a drill's result and picture contain no flags, for every kind of failure", () => {
   for (const headline of Object.values(headlines)) {
     const history = headline.history();
     const result = judge(history);
@@ -58,7 +58,7 @@ test('no flag is left in the result and the picture of a drill, whatever has fai
   }
 });
 
-test('a flag becomes a line of the file, a setting or a command', () => {
+test('a flag is reworded as a drill or race file option, a setting or an editor command', () => {
   const cases: readonly (readonly [Run | undefined, string, string])[] = [
     ['drill', 'It waited 12.1 s. Use --settle to wait longer.', 'It waited 12.1 s. Use `settle` in a drill file to wait longer.'],
     ['drill', 'Not watched: state. Use --observe and --write.', 'Not watched: state. Use `observe` and `write` in a drill file.'],
@@ -79,7 +79,7 @@ test('a flag becomes a line of the file, a setting or a command', () => {
   for (const [run, text, shown] of cases) assert.equal(inEditor(text, run), shown);
 });
 
-test('the user’s text and the flags of other programs stay', () => {
+test("the user's own text and the flags of other programs are not reworded", () => {
   for (const text of [
     'Fix it so that `MIX_ENV=dev mix run --no-halt` keeps running.',
     'Start it with `--sname`, or with --constructor.',
@@ -98,7 +98,7 @@ test('the user’s text and the flags of other programs stay', () => {
   assert.deepEqual(inEditorWords(event(failure.details, [own]), { tool: 'drill', args: [] }), event([failure.details[0]!, shown], [shown]));
 });
 
-test('a wrong value is reported where the user wrote it', () => {
+test('an invalid-value error names the flag or the setting, whichever the user wrote', () => {
   const errorWith = (...args: string[]) =>
     inEditorWords({ type: 'error', message: '`--max-rows` must be a number.' }, { tool: 'race', args });
   assert.deepEqual(errorWith('--max-rows', 'x'), { type: 'error', message: '`--max-rows` must be a number.' });
@@ -132,7 +132,7 @@ test('each setting that is advised exists, needs a trusted workspace, and is pas
   );
 });
 
-test('verify gets exactly the flags of the settings that it takes, and the variables that the tests need', () => {
+test('verify gets only the configured flags that it accepts, and the environment variables that the tests need', () => {
   // The `--write EXPR` of a drill shares only its name with the `--write FILE` of verify.
   for (const flag of tools.flatMap((tool) => flagsOfCommands[tool] ?? []))
     assert.equal(verifyArguments([`--${flag}`]).length > 0, flag !== 'write' && flagsOfCommands.verify?.includes(flag), flag);
@@ -144,7 +144,7 @@ test('verify gets exactly the flags of the settings that it takes, and the varia
   assert.deepEqual(verifyVariables(tools, { race, drill: { ...race, PGPORT: '2' } }), { conflict: 'PGPORT' });
 });
 
-test('a verdict advises no flag, sums up the default scenarios, and does not pass a silenced failure', () => {
+test('a verify verdict in the editor has no flags, sums up the default scenarios, and does not count a suppressed failure as passed', () => {
   const [failed, passed] = [{ status: 'failed' }, { status: 'passed' }];
   const report: VerifyReport = {
     findings: [],

@@ -1,4 +1,4 @@
-/** What is kept between edits changes no finding, and what is not asked for is not parsed. */
+/** Tests incremental analysis: caching between edits must not change findings, and files are parsed only on demand. */
 
 import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
@@ -74,21 +74,21 @@ const changing = (call: string, more = ''): Texts => ({
 end`,
 });
 
-/** Where the cache is cleared before the commit, and what stands there. */
+/** Returns the path and source text of each call that `told-before-commit` blames for clearing a cache. */
 function clearedAt(sources: Sources): readonly string[] {
   return findingsIn(sources, ['lib/items.ex'])
     .flatMap(({ rule, related = [] }) => (rule === 'told-before-commit' ? related.slice(-1) : []))
     .map(({ path = '', range }) => `${path} ${sources.at(path)?.text.slice(range.start, range.end)}`);
 }
 
-test('calls are followed through the aliases, imports and functions that a `use` brings', () => {
+test('calls are followed through aliases, imports and functions injected by `use`', () => {
   assert.deepEqual(clearedAt(fresh(changing('Known.forget(item.id)'))), ['lib/prices.ex Cachex.del']);
   assert.deepEqual(clearedAt(fresh(changing('forget(item.id)'))), ['lib/prices.ex Cachex.del']);
   assert.deepEqual(clearedAt(fresh(changing('expire(item.id)'))), ['lib/context.ex Cachex.del']);
   assert.deepEqual(clearedAt(fresh(changing('expire(item.id)', 'def expire(_), do: :ok'))), []);
 });
 
-test('an import brings only the functions that it lists', () => {
+test('an injected `import` with `only:` covers just the listed functions', () => {
   const importing = (only: string) =>
     fresh({
       ...changing('forget(item.id)'),
@@ -98,7 +98,7 @@ test('an import brings only the functions that it lists', () => {
   assert.deepEqual(clearedAt(importing('round')), []);
 });
 
-test('callbacks are known through macros that use macros, and through the one that an atom chooses', () => {
+test('callbacks are recognised through nested `use` macros and `use App, :server` dispatch', () => {
   const sources = fresh({
     'lib/base.ex': 'defmodule Base do\n defmacro __using__(_) do\n quote do\n use GenServer\n use Base\n end\n end\nend',
     'lib/app.ex':
@@ -110,7 +110,7 @@ test('callbacks are known through macros that use macros, and through the one th
   assert.equal(callbackWith('use App, :other'), undefined);
 });
 
-test('an edit of a macro reaches the files that use it, if it changes what they get', () => {
+test('editing a macro invalidates its users only if the injected code changes', () => {
   const before = fresh(changing('forget(item.id)'));
   assert.equal(clearedAt(before).length, 1);
   const same = edited(before, { 'lib/context.ex': `# A comment.\n${shop['lib/context.ex']}` });
@@ -118,7 +118,7 @@ test('an edit of a macro reaches the files that use it, if it changes what they 
   assert.deepEqual(clearedAt(edited(same, { 'lib/context.ex': shop['lib/context.ex'].replace('import Shop.Prices', '') })), []);
 });
 
-test('while a file does not parse, the findings that rest on it stay', () => {
+test('findings that depend on a file persist while it has a syntax error', () => {
   const texts = changing('Shop.Prices.forget(item.id)');
   let sources = fresh(texts);
   for (const typed of ['"', '"a', '"ab']) {
@@ -129,7 +129,7 @@ test('while a file does not parse, the findings that rest on it stay', () => {
   }
 });
 
-test('a file that nobody asks for is not parsed, and an edit parses no other file again', () => {
+test('files are parsed only on demand, and an edit reparses only the edited file', () => {
   const parsed = new Set<string>();
   const texts = { ...changing('forget(Shop.Names.of(item))'), 'lib/names.ex': 'defmodule Shop.Names do\n  def of(item), do: item.id\nend' };
   const sources = edited(
@@ -153,7 +153,7 @@ for (const [directive, call] of [
   ['@implementation Shop.Items.Kept', '@implementation.drop'],
   ['# @doc """', 'Shop.Items.Kept.drop'],
 ]) {
-  test(`a call is followed, down and up, after ${directive}`, () => {
+  test(`callees and callers are resolved after ${directive}`, () => {
     const kept = 'defmodule Shop.Items.Kept do\n  def drop(id), do: Cachex.del(:items, id)\nend';
     const sources = fresh({ ...changing(`${call}(item.id)`, directive), 'lib/kept.ex': kept });
     assert.deepEqual(clearedAt(sources), ['lib/kept.ex Cachex.del']);
@@ -164,7 +164,7 @@ for (const [directive, call] of [
 const macro = (name: string, quoted: string): string =>
   `defmodule ${name} do\n defmacro __using__(_) do\n quote do\n${quoted}\n end\n end\nend`;
 
-test('a macro is read once, however often other macros use it', () => {
+test('a macro is not reparsed for each `use` in other macros', () => {
   let read = 0;
   const counting = noSources((...given) => {
     read++;
@@ -177,12 +177,12 @@ test('a macro is read once, however often other macros use it', () => {
   assert.deepEqual(edited(sources, { 'c.ex': macro('C', 'import E') }).macros.broughtBy('A', undefined)?.imports, [{ module: 'E' }]);
 });
 
-test('a macro is found though the documentation of another one shows its module', () => {
+test('a macro is found even if a comment in another file contains its `defmodule` line', () => {
   const base = `# defmodule Shop.Context do\n${macro('Shop.Base', '')}`;
   assert.deepEqual(clearedAt(fresh({ ...changing('forget(item.id)'), 'lib/base.ex': base })), ['lib/prices.ex Cachex.del']);
 });
 
-test('a module of any name is looked for, among any number of empty lines', (t) => {
+test('the search for a module name uses linear-time patterns and accepts regex metacharacters', (t) => {
   const text = `${'\n'.repeat(1000)}# Stock`;
   const code = codeOf(fresh({ 'lib/a.ex': text }));
   // Not `RegExp.prototype.exec`: once that has been replaced, V8 runs every pattern of the process on a slow path.
@@ -200,13 +200,13 @@ test('a module of any name is looked for, among any number of empty lines', (t) 
   assert.equal(code.isNamedElsewhere(':a(b'), false);
 });
 
-test('a file is one home, however many of its modules end alike', () => {
+test('a module lookup returns a file once, even if several of its modules share the last name segment', () => {
   const sources = fresh({ 'lib/a.ex': ['A', 'B'].map((name) => `defmodule ${name} do\n defmodule State do\n end\nend\n`).join('') });
   assert.equal(sources.homesOf('A.State').length, 1);
   assert.equal(sources.homesEndingIn('State', () => true).length, 1);
 });
 
-test('a search that nobody repeats is not kept for ever, with the files that it found', () => {
+test('an unused text search is evicted from the cache after many edits', () => {
   let sources = fresh(shop);
   sources.where({ name: 'half a name', testFor: () => () => true });
   for (let edit = 0; edit < 200; edit++) sources = edited(sources, { 'lib/typed.ex': `${edit}` });
@@ -252,7 +252,7 @@ for (const name of ['board', 'inventory', 'tickets']) {
   });
 }
 
-test('while one file is typed in, each state has the findings of a fresh run, also when it is asked after a later one', () => {
+test('each snapshot while typing has the findings of a fresh run, even if queried after a later edit', () => {
   const texts: Record<string, string | undefined> = {
     ...changing('Shop.Stock.drop(item.id)'),
     'lib/stock.ex': 'defmodule Shop.Stock do\n  def drop(id), do: Shop.Typed.drop(id)\nend',
@@ -273,7 +273,7 @@ end`,
     'lib/typed.ex': `defmodule ${name} do\n  def drop(id), do: ${body}\nend`,
   });
   const [idle, clearing, expiring] = [typedAs('id'), typedAs('Cachex.del(:prices, id)'), typedAs('Cachex.put(:rates, id, 1, ttl: 5)')];
-  // The file gets a call, loses it, begins and ceases to name a cache, and defines another module.
+  // The edits add and remove a call, add and remove a reference to a cache, and rename the module.
   const typed = [
     idle,
     typedAs('id + 1'),
@@ -299,14 +299,14 @@ end`,
   }
 });
 
-test('what was found out without the file that is typed in is kept for the next keystroke', () => {
+test('results that do not depend on the edited file stay cached across keystrokes', () => {
   const first = edited(fresh(shop), { 'lib/typed.ex': 'defmodule Typed do\n  def f, do: 1\nend' });
   const before = codeOf(first).functionsOf('Shop.Prices');
   const second = edited(first, { 'lib/typed.ex': 'defmodule Typed do\n  def f, do: 12\nend' });
   assert.equal(codeOf(second).functionsOf('Shop.Prices'), before);
 });
 
-test('a text has the same syntax after a keystroke as when it is read alone', async () => {
+test('an incremental parse gives the same syntax tree as a full parse', async () => {
   const { read } = await loadParser();
   const random = randomFrom(1);
   for (const text of Object.values(exampleOf('inventory')) as string[]) {
@@ -315,7 +315,7 @@ test('a text has the same syntax after a keystroke as when it is read alone', as
       const changed = text.slice(0, at) + typed + text.slice(at + random(2));
       read('');
       const alone = read(changed);
-      // Only a tree that was itself parsed after an edit has nodes to be copied.
+      // Nodes are reused only from a tree that was itself parsed incrementally.
       read(`${text}\n`);
       read(text);
       assert.deepEqual(read(changed), alone);
@@ -323,7 +323,7 @@ test('a text has the same syntax after a keystroke as when it is read alone', as
   }
 });
 
-test('a word is found in a file after each keystroke that completes it, and not after one that breaks it', () => {
+test('`mentions` stays correct as keystrokes complete and break a word', () => {
   const around = (typed: string): Texts => ({ 'lib/a.ex': `${'# A line.\n'.repeat(200)}Ca${typed}ex${'\n# A line.'.repeat(200)}` });
   let sources = fresh(around(''));
   for (const typed of ['c', 'ch', 'cxh', 'ch', '']) {

@@ -1,4 +1,4 @@
-/** What silences the election rules: only a guard whose result decides the step. */
+/** Tests that the election rules are suppressed only by a guard whose result decides the takeover. */
 
 import assert from 'node:assert/strict';
 import test from 'node:test';
@@ -11,7 +11,7 @@ import { parsedProject } from '../support/project';
 const extract = await createExtractor();
 const elections = rules.filter(({ id }) => /^(?:election-|leader-)/.test(id));
 
-/** The rules that report the module, and the code that silenced the others. */
+/** Returns the findings, the ids of their rules, and the source text of the guards that suppressed other findings. */
 function judge(body: string, other: string) {
   const file = extract('lib/chief.ex', `defmodule Chief do\nuse GenServer\n${body}\nend`);
   const facts = [file, extract('lib/other.ex', `defmodule Other do\n${other}\nend`)];
@@ -29,7 +29,7 @@ const when = (condition: string, rest = '') => onLoss(`if ${condition}, do: ${cl
 const majority = 'length(Node.list()) + 1 > div(@size, 2)';
 const tryLock = '"SELECT pg_try_advisory_lock(1)"';
 
-/** A guard behind a wrapper is named at the call of the wrapper. */
+/** `guard` is the start of the code reported as the guard. For a guard inside a wrapper, that is the call to the wrapper. */
 const guarded: readonly (readonly [name: string, guard: string, body: string, other?: string])[] = [
   ['a comparison', majority, when(majority)],
   ['a predicate of any name', majority, when('fine?()', `defp fine?, do: ${majority}`)],
@@ -143,7 +143,7 @@ for (const [name, body, other = ''] of unguarded) {
   test(`an election is not guarded by ${name}`, () => assert.ok(judge(body, other).reported.includes('election-without-quorum')));
 }
 
-test('one election is one finding, and two roles are two', () => {
+test('takeovers of one role fold into one finding, and those of two roles into two', () => {
   const folds = (first: string, second: string) => {
     const takeover = (message: string, key: string) => `def handle_info(${message}, s), do: {:noreply, %{s | ${key}: node()}}`;
     return folded(judge(`${takeover(':timeout', first)}\n${takeover('{:nodedown, _}', second)}`, '').findings).length;
@@ -181,7 +181,7 @@ const defects: readonly (readonly [rule: string, body: (line: string) => string]
 ];
 
 for (const line of unrelated) {
-  test(`\`${line}\` hides no election`, () => {
+  test(`unrelated code does not suppress an election finding: ${line}`, () => {
     for (const [rule, body] of defects) {
       assert.deepEqual(judge(body(line), '').reported, [rule], body(line));
       assert.deepEqual(judge(`${body('')}\ndef other(state) do\n${line}\nend`, '').reported, [rule], body(''));
@@ -189,14 +189,14 @@ for (const line of unrelated) {
   });
 }
 
-test('what a state machine does as the leader is no takeover', () => {
+test('a state machine clause that is already in the leader state is not a takeover', () => {
   const onTimeout = (state: string) =>
     `def ${state}(:info, :election_timeout, data) do\nsend_append_entries(data)\n{:next_state, :leader, data}\nend\ndefp send_append_entries(data), do: data`;
   assert.deepEqual(judge(onTimeout('leader'), '').reported, []);
   assert.deepEqual(judge(onTimeout('follower'), '').reported, ['election-without-quorum']);
 });
 
-test('the length of one reply, and a majority stored under another key, guard nothing', () => {
+test('neither the length of a single reply nor a majority stored under another key counts as a guard', () => {
   const otherKey = when('Process.get(:ready)', `def refresh, do: Process.put(:fine, ${majority})`);
   for (const body of [when('length(:rpc.call(@peer, Jobs, :all, [], 500)) >= 2'), otherKey])
     assert.deepEqual(judge(body, '').reported, ['election-without-quorum']);

@@ -18,7 +18,7 @@ test('UTF-8 and UTF-16 are decoded, with and without a byte order mark', () => {
   assert.deepEqual(decodeText(Buffer.alloc(0)), { text: '', encoding: 'utf-8' });
 });
 
-test('anything else is refused with its cause', () => {
+test('other encodings and binary data are rejected with a reason', () => {
   for (const [bytes, reason] of [
     [Buffer.from('a\nb\n# café\nc\n', 'latin1'), 'not UTF-8 (invalid byte on line 3)'],
     [Buffer.from([0xff, 0xfe, 0, 0, 0x61, 0, 0, 0]), 'UTF-32, not UTF-8 or UTF-16'],
@@ -30,7 +30,7 @@ test('anything else is refused with its cause', () => {
     assert.deepEqual(decodeText(bytes), { reason });
 });
 
-test('whatever is decoded is encoded to the same bytes', () => {
+test('decoding and then encoding returns the same bytes', () => {
   const pieces = fc.constantFrom([0xff, 0xfe], [0xfe, 0xff], [0xef, 0xbb, 0xbf], [0x61, 0], [0, 0x61], [0x61], [0xc3, 0xa9], [0x3d, 0xd8]);
   const property = fc.property(fc.array(pieces, { maxLength: 6 }), (parts) => {
     const bytes = Buffer.from(parts.flat());

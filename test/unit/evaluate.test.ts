@@ -21,7 +21,7 @@ const reports = Object.entries(kinds).flatMap(([kind, { fits }]) =>
   Object.keys(fits).flatMap((option) => variants.map((answers) => reportFor({ kind, option, ...answers }))),
 );
 
-test('every option of every kind has a CAP position, pros, cons and a whole plan, behind a first screen of 500 words', () => {
+test('every option of every kind has a guarantee, pros, cons, a complete plan, and an answer of at most 500 words', () => {
   for (const report of reports) {
     const { decision, selected, evaluation } = report;
     const where = JSON.stringify(decision.situation);
@@ -71,7 +71,7 @@ test('the quorum follows the number of nodes', () => {
   assert.equal(evaluationOf({ kind: 'inventory', runs: ['postgres'] }).quorum.voters, undefined);
 });
 
-test('Raft, CRDTs, Paxos and leader leases are judged by the answers', () => {
+test('which replication algorithms fit depends on the answers', () => {
   const fitting = (answers: Situation) =>
     evaluationOf({ kind: 'state', ...answers }).algorithms.flatMap(({ name, fits }) => (fits ? [name] : []));
   assert.deepEqual(fitting({}), ['Raft']);
@@ -89,14 +89,14 @@ test('a reason names the weakness of its option, or the answer that counts again
   assert.match(why('libcluster', { kind: 'cluster', nodes: 120 }), /^120 nodes are above/);
 });
 
-test('requirements tell answers from assumptions, and name a wish that no design meets', () => {
+test('requirements mark assumed values, and point out conflicting answers', () => {
   const requirement = (label: string, answers: Situation) => evaluationOf(answers).requirements.find((one) => one.label === label)!.text;
   assert.equal(requirement('Scale', { kind: 'inventory', nodes: 5 }), 'Up to 5 nodes, growth included; 100 changes a second (assumed).');
   assert.match(requirement('Availability', { kind: 'inventory', offline: true }), /^Critical.*conflicts with strong consistency/);
   assert.match(requirement('Consistency', { kind: 'leader', twice: 'harmless' }), /^Eventual/);
 });
 
-test('a large or open cluster is told that its option does not run over Partisan', () => {
+test('for a large or open cluster, the evaluation warns that :ra does not run over Partisan', () => {
   const setup = (answers: Situation) => evaluationOf({ kind: 'state', option: 'ra', ...answers }).cluster[0]!.text;
   assert.doesNotMatch(setup({ nodes: 12 }), /Partisan/);
   assert.match(setup({ nodes: 120 }), /does not run over Partisan: keep its nodes/);
@@ -111,7 +111,7 @@ test('Raft is at the consistent end of the axis, a CRDT at the available one, an
   );
 });
 
-test('whatever is labelled CP or AP is on the axis', () => {
+test('every CP or AP option has a position on the trade-off axis', () => {
   for (const { selected } of reports)
     if (selected.guarantee.cap !== 'neither') assert.notEqual(tradeOffPosition(selected.guarantee), undefined, selected.option);
 });
@@ -122,29 +122,29 @@ test('common operations are the public functions of the generated module, and no
   for (const { evaluation } of reports) assert.doesNotMatch(evaluation.operations?.text ?? '', /\.(?:init|change|handle_\w+|start_link)\(/);
 });
 
-test('a name stays text in every part of a record', () => {
+test('HTML and Markdown in a design name are escaped throughout the decision record', () => {
   const { text } = decisionRecord(reportFor({ kind: 'cart', name: '<img src=x> [a](b) | `x' }));
   assert.doesNotMatch(text.replace(/```[\s\S]*?```/g, ''), /(?<!\\)<img|(?<!\\)\[a\]/);
 });
 
-test('the text for the side that is cut off from a service is not that of the other side', () => {
+test('options that use a service have their own text for the side cut off from it', () => {
   for (const { decision, selected } of reports) {
     if (selected.guarantee.service === undefined) continue;
     assert.doesNotMatch(selected.partition.minority, /^The same|no other side/, JSON.stringify(decision.situation));
   }
 });
 
-test('FunWithFlags outlasts an outage with Redis, and not with Ecto, whose adapter raises', () => {
+test('the FunWithFlags evaluation says that flags survive a Redis outage, but that the Ecto adapter raises', () => {
   const outage = (runs: string[]) => evaluationOf({ kind: 'configuration', option: 'fun-with-flags', runs }).failures[0]!.result;
   assert.match(outage(['redis']), /^Expired flags fall back/);
   assert.match(outage(['postgres']), /^A check raises/);
 });
 
-test('the members of etcd are not looked for among the nodes', () => {
+test('the etcd document does not refer to `Node.list` or visible nodes', () => {
   assert.doesNotMatch(documentMarkdown(reportFor({ kind: 'lock', option: 'etcd' })), /Node\.list|visible nodes/);
 });
 
-test('a module that the texts name is generated, or the plan says to write it', () => {
+test('a module that the evaluation mentions is generated, or the plan says to write it', () => {
   for (const { decision, code, evaluation } of reports) {
     if (code.files.length > 0 || !JSON.stringify(evaluation.design).includes(code.module)) continue;
     assert.match(evaluation.plan.implementation[0]!, /^Write `.+` yourself/, JSON.stringify(decision.situation));
@@ -160,7 +160,7 @@ test('one node and two voters have no majority side that stays available', () =>
   }
 });
 
-test('the scale is within the limits only if every load is', () => {
+test('the rationale says "within the limits" only if the node count is too', () => {
   const rationale = (nodes: number) => evaluationOf({ kind: 'cart', option: 'delta-crdt', nodes }).rationale.join(' ');
   assert.match(rationale(5), /within the limits/);
   assert.doesNotMatch(rationale(120), /within the limits/);
@@ -183,7 +183,7 @@ test('the rationale says when an option is weaker than the requirement', () => {
   assert.match(opening('read-replicas'), /^Strong consistency is required, and this option does not provide it \(/);
 });
 
-test('a saved decision is short, and has gotchas and debugging of its own', () => {
+test('a saved decision has at most 1,650 words, with Consistency, Gotchas and Debugging sections', () => {
   for (const report of reports) {
     const text = documentMarkdown(report);
     const where = JSON.stringify(report.decision.situation);
@@ -192,7 +192,7 @@ test('a saved decision is short, and has gotchas and debugging of its own', () =
   }
 });
 
-test('a design whose code broadcasts is not said to need no cluster', () => {
+test('the evaluation never says "needs no cluster" for code that broadcasts between nodes', () => {
   for (const { decision, code, evaluation } of reports) {
     if (!code.files.some(({ text }) => /PubSub\.broadcast/.test(text)) || evaluation.option === 'redis') continue;
     assert.doesNotMatch(evaluation.cluster[0]!.text, /needs no cluster/, JSON.stringify(decision.situation));

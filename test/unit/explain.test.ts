@@ -92,7 +92,7 @@ const written = dedent(`
   `);
 const { page, cases } = readPage('sample.md', written);
 
-test('a page has title, summary, reason, example, further sections, defaults, how to turn the rule off, and references', () => {
+test('a rule page round-trips through readPage and explain, and yields its rationale, references and cases', () => {
   assert.equal(explain(sample, page, pageMarker), `${written}\n`);
   assert.equal(explain(sample, page), `${written.replace(`${pageMarker}\n\n`, '')}\n`);
   assert.equal(page.rationale, 'It waits.\n\nThen it waits\nsome more.');
@@ -117,7 +117,7 @@ test('a page reads the same with a byte order mark and CRLF', () => {
   assert.deepEqual(readPage('sample.md', `\uFEFF${written.replaceAll('\n', '\r\n')}`), { page, cases });
 });
 
-test('what cannot be read is refused with its line, so that no case is silently left out', () => {
+test('a malformed rule page or case file throws with its line number instead of skipping cases', () => {
   const code = '\n\n```\nf()\n```\n\n';
   for (const [text, error] of [
     [`# r\n\n## A\n\nReportd:${code}`, /a\.md:5: Unknown label “Reportd:”/],
@@ -141,11 +141,11 @@ test('a rule that is off by default says how to turn it on', () => {
   );
 });
 
-test('where there is no fix, the good code is not called fixed', () => {
+test('the page of a rule without a fix has no "Fixed:" example', () => {
   for (const one of [...rules, ...labRules]) if (!one.fixable) assert.doesNotMatch(explain(one), /^Fixed:$/m, one.id);
 });
 
-test('the reason of a rule is the first sentence of its rationale, over the ends of lines', () => {
+test("a rule's reason is the first sentence of its rationale, even across line breaks", () => {
   const rationale = '`Node.list/0` names other nodes,\nnot `alive?` ones. A second one.\n\nMore.';
   assert.equal(reasonOf({ rationale }), '`Node.list/0` names other nodes, not `alive?` ones.');
 });

@@ -8,7 +8,7 @@ import { parsedProject } from '../support/project';
 
 const extract = await createExtractor();
 
-/** What is said to be missing in a text; with a lock file, in a project. */
+/** Returns the unknown functions that `text` calls, each with the versions checked. With `lock`, the project has that mix.lock. */
 function missing(text: string, lock?: string): readonly string[] {
   const file = extract('lib/shop.ex', text);
   const project = lock === undefined ? undefined : parsedProject({ root: '/shop', texts: new Map([['mix.lock', lock]]), facts: [file] });
@@ -18,7 +18,7 @@ function missing(text: string, lock?: string): readonly string[] {
 
 const locked = (name: string, version: string): string => `%{"${name}": {:hex, :${name}, "${version}", "", [:mix], [], "hexpm", ""}}`;
 
-test('the table of exports is sorted, complete and without duplicates', () => {
+test('exports.tsv is sorted, well-formed and free of duplicates', () => {
   const [header, ...rows] = readFileSync('core/libraries/exports.tsv', 'utf8').trimEnd().split('\n');
   assert.equal(header, 'library\tversion\tmodule\tfunction\tarity');
   assert.equal(new Set(rows).size, rows.length);
@@ -32,13 +32,13 @@ test('the table of exports is sorted, complete and without duplicates', () => {
   assert.deepEqual([...(versions.get('ra') ?? [])].sort(compareVersions), ['2.2', '2.14', '3.1']);
 });
 
-test('without a project a function of any version is good', () => {
+test('without a project, a function that exists in any known version is accepted', () => {
   assert.deepEqual(missing(':ra.restart_server(id)\n:ra.consistent_aux(id, query, 5_000)\n:ra.get_leader(id)'), [
     ':ra.get_leader/1 2.2 2.14 3.1',
   ]);
 });
 
-test('the locked version decides', () => {
+test('functions are checked against the version in mix.lock', () => {
   const text = ':ra.restart_server(id)\n:ra.key_metrics(id)\n:ra.consistent_aux(id, query, 5_000)';
   assert.deepEqual(missing(text, locked('ra', '2.2.0')), [':ra.key_metrics/1 2.2', ':ra.consistent_aux/3 2.2']);
   assert.deepEqual(missing(text, locked('ra', '2.14.3')), [':ra.consistent_aux/3 2.14']);
@@ -52,19 +52,19 @@ test('between two listed versions only a misspelling or a known mistake is repor
   assert.deepEqual(missing(text, locked('ra', '2.17.2')), [':ra.get_leader/1 2.14 3.1']);
 });
 
-test('nothing is said of a major version that is not known, or of a library that the project does not have', () => {
+test('nothing is reported for an unknown major version, or a library that is not a dependency', () => {
   assert.deepEqual(missing(':ra.get_leader(id)', locked('ra', '1.1.9')), []);
   assert.deepEqual(missing(':ra.get_leader(id)', locked('ra', '4.0.0')), []);
   assert.deepEqual(missing('Horde.Cluster.join_hordes(a, b)', locked('horde', '0.4.0')), []);
   assert.deepEqual(missing(':ra.get_leader(id)', locked('jason', '1.4.0')), []);
 });
 
-test('a module whose name several packages have needs the dependency', () => {
+test('a module name shared by several packages is checked only if the library is a dependency', () => {
   assert.deepEqual(missing('HashRing.find_node(ring, key)'), []);
   assert.deepEqual(missing('HashRing.find_node(ring, key)', locked('libring', '1.7.0')), ['HashRing.find_node/2 1.7.0']);
 });
 
-test('aliases, imports, pipes, captures and apply are seen through', () => {
+test('unknown functions are found through aliases, pipes, captures and apply', () => {
   const text = `
     alias Horde.Registry, as: Names
 

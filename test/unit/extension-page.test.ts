@@ -25,7 +25,7 @@ test('the Details and Changelog tabs have no local link or image, which VS Code 
   assert.deepEqual(targetsIn(readFileSync('CHANGELOG.md', 'utf8')).filter(isLocal), []);
 });
 
-test('the page has its pictures where they are served over HTTPS', () => {
+test('the extension page links its images under an HTTPS base URL, and rejects a local one', () => {
   const names = ['editor.png', 'design.png', 'drill.png'];
   for (const name of names) assert.ok(readdirSync('docs/images').includes(name), name);
   for (const url of ['https://example.com/images', 'https://example.com/images/'])
@@ -46,7 +46,7 @@ test('the pages of the rules link only to each other and to the web, because the
   assert.deepEqual(dead, []);
 });
 
-test('the page is for someone who has installed the extension', () => {
+test('the extension page does not mention npm or npx', () => {
   assert.doesNotMatch(page, /\bnp[mx]\b/);
 });
 

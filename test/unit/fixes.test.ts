@@ -1,4 +1,4 @@
-/** What a fix must not do: each of these was offered once, and would have made the program worse. */
+/** Regression tests for fixes that would make the program worse. */
 
 import assert from 'node:assert/strict';
 import test from 'node:test';
@@ -11,7 +11,7 @@ import { parsedProject } from '../support/project';
 
 const extract = await createExtractor();
 
-/** The rules that find something in the first file, and the text after every fix that they offer. */
+/** Lints the first file. Returns the rule id of each finding, and the text that each fix produces. */
 function fixed(files: Readonly<Record<string, string>>): { readonly rules: readonly string[]; readonly texts: readonly string[] } {
   const facts = Object.entries(files).flatMap(([path, text]) => (/\.exs?$/.test(path) ? [extract(path, text)] : []));
   const project = parsedProject({ texts: new Map(Object.entries(files).filter(([path]) => isProjectFile(path))), facts });
@@ -24,7 +24,7 @@ function fixed(files: Readonly<Record<string, string>>): { readonly rules: reado
   };
 }
 
-test('a tie that is decided on purpose stays one', () => {
+test('a quorum check that handles ties deliberately is not reported', () => {
   const text = `defmodule Shop.Partition do
   def side(alive, members) do
     cond do
@@ -38,7 +38,7 @@ end
   assert.deepEqual(fixed({ 'lib/shop/partition.ex': text }), { rules: [], texts: [] });
 });
 
-test('a tie stays one where a function asks for half, and others tell it apart from more than half', () => {
+test('a `>= half` function gets no fix if other code distinguishes it from a strict majority', () => {
   const half = 'def half?(votes, members), do: length(votes) >= length(members) / 2';
   const more = (votes: string) => `def more?(${votes}, members), do: length(${votes}) > length(members) / 2`;
   const side = (first: string, second: string) => `
@@ -63,7 +63,7 @@ test('a tie stays one where a function asks for half, and others tell it apart f
   }
 });
 
-test('a lock keeps out whoever locks the same resource in another way', () => {
+test('a :global lock id gets no fix if other code locks the same resource with a different id', () => {
   const text = (id: string) => `defmodule Shop.Import do
   def run(path), do: :global.trans({:import, :only_one}, fn -> Import.file(path) end)
   def clear, do: :global.trans(${id}, fn -> Import.clear() end)
@@ -76,7 +76,7 @@ end
   assert.deepEqual(fixed({ 'lib/import.ex': text('{:clear, self()}'), 'lib/export.ex': other }), { rules, texts: [] });
 });
 
-test('no monotonic time is written into a lease that other nodes read', () => {
+test('a lease that other nodes read gets no monotonic-clock fix', () => {
   const text = `defmodule Shop.Lease do
   def renew(client) do
     K8s.patch(client, "leases/shop", %{holder: node(), renewed_at: System.system_time(:second)})
@@ -91,7 +91,7 @@ end
   assert.deepEqual(fixed({ 'lib/shop/lease.ex': text }), { rules: ['clock-wall-lease'], texts: [] });
 });
 
-test('no setting is read that nobody has made', () => {
+test('quorum findings get no fix that would read an undefined setting', () => {
   const text = `defmodule Shop.Leader do
   def elect do
     if leader_dead?() do
@@ -108,7 +108,7 @@ end
   });
 });
 
-test('no fix only silences', () => {
+test('nodedown-not-handled gets no fix that would merely silence it', () => {
   const text = `defmodule Shop.Members do
   use GenServer
 
@@ -124,7 +124,7 @@ end
   assert.deepEqual(fixed({ 'lib/shop/members.ex': text }), { rules: ['nodedown-not-handled'], texts: [] });
 });
 
-test('all that read a time get the same clock, or none does', () => {
+test('a clock fix changes every use of a timestamp or none', () => {
   const text = `defmodule Shop.Connection do
   use GenServer
 
@@ -142,7 +142,7 @@ end
   for (const after of fixed({ 'lib/shop/connection.ex': text }).texts) assert.doesNotMatch(after, /System\.system_time/);
 });
 
-test('no option is set that the locked version does not read', () => {
+test('no fix sets an option that the locked libcluster version ignores', () => {
   const text = `import Config
 
 config :libcluster,
@@ -159,7 +159,7 @@ config :libcluster,
   assert.deepEqual(fixed(locked('3.2.0')).texts, []);
 });
 
-test('the reason of an exit is not taken for an exception', () => {
+test('rescue-misses-exit gets no fix if the handler treats the value as an exception', () => {
   const text = (handled: string) => `defmodule Shop.Rates do
   def all do
     GenServer.call(Shop.Rates, :all)

@@ -71,14 +71,15 @@ const cases: readonly (readonly [name: string, verdict: string, ...modules: stri
   ['another column', 'no', 'def f, do: for({x, _} <- :ets.tab2list(:rows), do: sink(x))', 'def g, do: :ets.insert(:rows, {1, source()})'],
 ];
 
-for (const [name, verdict, ...modules] of cases) test(`${name}: ${verdict}`, () => assert.equal(answer(modules).verdict, verdict));
+for (const [name, verdict, ...modules] of cases)
+  test(`backward trace through ${name}: ${verdict}`, () => assert.equal(answer(modules).verdict, verdict));
 
-test('operators and unknown functions are passed only by a computed flow', () => {
+test('only a flow with `isComputed` traces through operators and unknown functions', () => {
   const code = ['def f, do: sink(Other.change(a: source().count + 1))'];
   assert.deepEqual([answer(code).verdict, answer(code, computed).verdict], ['unknown', 'yes']);
 });
 
-test('the path leads from the use to the source', () => {
+test("a trace's path leads from the use to the source, across files", () => {
   const [source] = answer(child('peers')).sources;
   assert.deepEqual([...new Set(source?.path.map(({ path }) => path))], ['lib/a.ex', 'lib/b.ex', 'lib/c.ex']);
   assert.equal(source?.expr, undefined);
@@ -97,7 +98,7 @@ const onward: readonly (readonly [name: string, verdict: string, ...modules: str
 ];
 
 for (const [name, verdict, ...modules] of onward) {
-  test(`forwards, ${name}: ${verdict}`, () => {
+  test(`forward trace through ${name}: ${verdict}`, () => {
     const facts = filesOf(modules);
     const source = facts[0]?.exprs.find((e) => isCall(e, 'source'));
     assert.ok(source);
@@ -106,7 +107,7 @@ for (const [name, verdict, ...modules] of onward) {
   });
 }
 
-test('a value that is fed back through many of its own parts is traced in few steps', () => {
+test('a value that recurses through many of its own fields is traced in under 5,000 visits', () => {
   const clauses = [...'abcdefgh'].map((key) => `def walk(tree, :${key}), do: walk(tree.${key}, next())`);
   const start = 'def start, do: walk(%{h: %{g: %{f: %{e: %{d: %{c: %{b: source()}}}}}}}, next())';
   const [file] = filesOf([[start, ...clauses, 'def walk(tree, _), do: sink(tree)'].join('\n')]);

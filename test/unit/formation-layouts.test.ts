@@ -1,4 +1,4 @@
-/** Every mistake in how nodes meet, in every file that can hold it: the finding shows both places. */
+/** Tests each cluster formation mistake in each layout of deployment files. The finding must show both conflicting places. */
 import test from 'node:test';
 import type { ContradictionId } from '../../core/project/formation/model';
 import { assertReported, type Files } from '../support/formation';
@@ -96,7 +96,7 @@ const mistakes: readonly (readonly [title: string, id: ContradictionId, Variable
 ];
 
 for (const [title, id, variables, given] of mistakes) {
-  test(title, () => {
+  test(`reported in every deployment layout: ${title}`, () => {
     for (const [layout, filesWith] of Object.entries(layouts)) {
       const files = { 'mix.exs': mix, Dockerfile: image, ...given, ...filesWith(variables) };
       assertReported(files, id, layout);

@@ -529,7 +529,7 @@ const cases: readonly Case[] = [
 ];
 
 for (const [title, given, contradictions, checks] of cases) {
-  test(title, () => {
+  test(`${title}: reports ${contradictions.join(', ') || 'no contradiction'}`, () => {
     const files = { ...base, ...given };
     const formation = formationIn(files);
     assert.deepEqual(
@@ -553,7 +553,7 @@ test('every kind of contradiction has a case', () => {
 
 const told = <Value>(fact: Fact<Value> | undefined) => (fact?.kind === 'unknown' ? undefined : fact?.value);
 
-test('shell scripts are followed', () => {
+test('the node name is evaluated through shell variables, branches and heredocs', () => {
   const nameAfter = (...lines: readonly string[]) =>
     told(formationIn({ ...base, ...script(...lines), ...k8s() }).deployments[0]?.nodeName)?.text;
   assert.equal(nameAfter(`app="\${APP:-web}"`, 'RELEASE_NODE=$app@$POD_IP'), 'web@<pod IP>');
@@ -569,7 +569,7 @@ test('shell scripts are followed', () => {
   assert.equal(nameAfter('. /etc/shop/settings'), undefined);
 });
 
-test('each environment and release is a deployment', () => {
+test('each environment and each release gives a separate deployment', () => {
   const sizes = (files: Files) =>
     formationIn({ ...base, ...files }).deployments.map(
       ({ environment, release, replicas }) => `${environment} ${release} ${told(replicas)?.max}`,
@@ -590,7 +590,7 @@ test('each environment and release is a deployment', () => {
   assert.deepEqual(sizes(two), ['prod web 3', 'prod jobs 2']);
 });
 
-test('rows say where each value comes from, and never show the cookie', () => {
+test('deployment rows show the origin of each value, and never the cookie', () => {
   const formation = formationIn({
     ...base,
     ...dns,
@@ -620,7 +620,7 @@ test('rows say where each value comes from, and never show the cookie', () => {
   );
 });
 
-test('files that are cut off, recursive or explosive give a model', () => {
+test('truncated, recursive or exponentially expanding deployment files still give a model', () => {
   const whole = {
     ...named('$A@$(hostname -i)', 'case $A in a) if [ -z "$B" ]; then C=`x`; fi ;; esac'),
     ...chart('a: [1]\n', '{{- range .Values.a }}{{ (printf "%s" .) | quote }}{{ end }}\n'),
@@ -646,7 +646,7 @@ const rowsIn = (files: Files, label: string) =>
   );
 const configured = (text: string): Files => ({ ...dns, 'config/runtime.exs': `import Config\n${text}\n` });
 
-test('a start command is followed into the shell that it starts', () => {
+test('variables set inside an `sh -c` start command are read', () => {
   for (const command of [
     `/bin/sh -lc 'export RELEASE_NODE="shop@$$(hostname -i)"; exec bin/shop start'`,
     'bash -c "RELEASE_NODE=shop@$$(hostname -i) bin/shop start"',
@@ -657,7 +657,7 @@ test('a start command is followed into the shell that it starts', () => {
   }
 });
 
-test('services of one image count as nodes, without one-off commands', () => {
+test('Compose services of one image count as replicas, except one-off commands', () => {
   const services = `${compose('A: b', 'A: b', 'A: b')['compose.yaml']}  setup:\n    build: .\n    command: bin/shop eval Shop.migrate\n`;
   const three = '3 (in all, of 3 services that run this release)';
   assert.deepEqual(rowsIn({ 'compose.yaml': services }, 'Replicas'), [three, three, three, 'unknown (did not find a number)']);
@@ -668,7 +668,7 @@ test('a chain of fallbacks takes the first variable that is set', () => {
   assert.deepEqual(rowsIn({ ...files, ...k8s(workload({ env: variable('B', 'second') })) }, 'Looks up'), ['`second` (`query`)']);
 });
 
-test('samples are shown when they are all there is, and files that are left out are named', () => {
+test('sample manifests are shown if there are no others, and ignored files are listed with a reason', () => {
   const samples = { ...dns, 'samples/a/app.yaml': workload(), 'samples/b/app.yaml': workload({ replicas: '5' }) };
   const { samples: shown = [], contradictions } = formationIn({ ...base, ...samples, ...long });
   assert.deepEqual(
@@ -688,7 +688,7 @@ test('samples are shown when they are all there is, and files that are left out 
   ]);
 });
 
-test('discovery under a condition is shown with it', () => {
+test('conditional discovery is shown with its condition', () => {
   const one = '[main: [strategy: Cluster.Strategy.Gossip]]';
   const [indirect] = rowsIn(
     configured(`t = ${one}\nconfig :libcluster, topologies: if(System.get_env("T") == "on", do: t, else: [])`),
@@ -717,7 +717,7 @@ test('a later configuration file overrides the options of a topology', () => {
   assert.deepEqual(rowsIn(files, 'Looks up'), ['`later` (`service`)']);
 });
 
-test('a copy of DNSCluster, a file in a folder `fly`, and a `vm.args` that `mix release` ignores', () => {
+test('a vendored DNSCluster and `fly/prod.toml` are recognised, and `rel/vm.args` is ignored as `mix release` does', () => {
   const copy = { 'lib/shop/application.ex': application('{Shop.DNSCluster, query: "shop.internal"}') };
   assert.deepEqual(rowsIn(copy, 'Discovery'), ['`Shop.DNSCluster` (a module of the project)']);
   assert.deepEqual(rowsIn({ 'deploy/fly/prod.toml': 'app = "shop"\n' }, 'Platform'), ['Fly.io (its deployment file)']);
@@ -726,7 +726,7 @@ test('a copy of DNSCluster, a file in a folder `fly`, and a `vm.args` that `mix 
   ]);
 });
 
-test('the remedy for an IPv6 name adds the flag, or changes the one that is there', () => {
+test('the advice for an IPv6 name adds `-proto_dist`, or changes the existing flag', () => {
   const said = (...lines: readonly string[]): string => {
     const names = script('export RELEASE_DISTRIBUTION=name', 'export RELEASE_NODE=shop@$FLY_PRIVATE_IP', ...lines);
     return formationIn({ ...base, ...fly(''), ...names }).contradictions[0]?.message ?? '';
@@ -743,7 +743,7 @@ test('an empty variable stops the boot only if it is the whole basename or host'
   assert.equal(said(`shop@\${PART:-$(hostname -i)}`), '');
 });
 
-test('options that a branch chooses are a topology for each branch, and no further one', () => {
+test('topology options chosen by `case` or `if` give exactly one topology per branch', () => {
   const [a, b] = ['[strategy: Cluster.Strategy.Gossip]', '[strategy: Cluster.Strategy.LocalEpmd]'];
   for (const chosen of [`case System.get_env("T") do\n"a" -> ${a}\n_ -> ${b}\nend`, `if System.get_env("T"), do: ${a}, else: ${b}`]) {
     const rows = rowsIn(configured(`options = ${chosen}\nconfig :libcluster, topologies: [main: options]`), 'Discovery');
@@ -755,7 +755,7 @@ test('options that a branch chooses are a topology for each branch, and no furth
   assert.equal(rowsIn(configured(`config :libcluster, topologies: [main: ${a} ++ [config: []]]`), 'Discovery').length, 1);
 });
 
-test('a filter that drops only placeholders is no condition', () => {
+test('a filter that drops only nil or false children does not make discovery conditional', () => {
   const row = (filter: string) => {
     const text = application('{DNSCluster, query: "shop.internal"}').replace('}]', () => `}] |> Enum.${filter}`);
     return rowsIn({ 'lib/shop/application.ex': text }, 'Discovery').join();
@@ -774,7 +774,7 @@ test('a filter that drops only placeholders is no condition', () => {
     assert.match(row(filter), /only if a filter/, filter);
 });
 
-test('an option that is absent or empty is not called computed', () => {
+test('a missing or empty topology option is not described as computed', () => {
   assert.deepEqual(rowsIn(topology('DNSPoll', 'query: "shop.local"'), 'Connects to'), [
     'unknown (did not find the option `node_basename`)',
   ]);
@@ -802,7 +802,7 @@ test('a row says if its value is only a default, and why a setting does not appl
   assert.match(rowsIn({}, 'Platform').join(), /CI workflows are not read/);
 });
 
-test('discovery on a node without distribution is a cause for doctor, unless it is off', () => {
+test('doctor reports node-not-distributed if discovery is enabled on a node without distribution', () => {
   const none = script('export RELEASE_DISTRIBUTION=none');
   const withMix = (command: string, more = 'ENV MIX_ENV=prod\n') => ({ Dockerfile: `FROM elixir:1.18\nCOPY . .\n${more}CMD ${command}\n` });
   const server = withMix('["mix", "phx.server"]');
@@ -860,7 +860,7 @@ test('discovery on a node without distribution is a cause for doctor, unless it 
   );
 });
 
-test('distribution that is off by default is a cause unless a file sets it, and a cited file is not left out', () => {
+test('distribution that defaults to off is a cause unless a file enables it, and a cited Procfile is not listed as ignored', () => {
   const offByDefault = { ...base, ...gossip, ...script('export RELEASE_DISTRIBUTION=$' + '{RELEASE_DISTRIBUTION:-none}') };
   const causesIn = (files: Files) => diagnoseProject({ findings: [], formation: formationIn(files) }).causes.map(({ id }) => id);
   assert.deepEqual(causesIn(offByDefault), ['node-not-distributed']);

@@ -1,4 +1,4 @@
-/** Each kind of edit that the gate refuses, beside its twin that passes. */
+/** Tests each kind of edit that the gate rejects, and similar edits that it must accept. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { refusalOf } from '../../core/lint/gate/gate';
@@ -8,13 +8,13 @@ import { offerContextOf } from '../support/suggestions';
 import { mixFile } from '../support/variations';
 
 interface Edit {
-  /** By path. `«old¦new»` marks what the edit changes. */
+  /** Other files of the project, by path. `«old¦new»` marks what the edit changes. */
   readonly others?: Readonly<Record<string, string>>;
   readonly caveat?: string;
   readonly class?: EditClass;
 }
 
-/** `code` is the body of a module. */
+/** Returns why the gate rejects the edit, or undefined if it passes. `code` is a module body with `«old¦new»` marks. */
 function reasonFor(code: string, { others = {}, ...label }: Edit = {}): string | undefined {
   const path = 'lib/stock.ex';
   const files = Object.entries({ [path]: `defmodule Stock do\n${code}\nend\n`, ...mixFile(), ...others }).map(([name, text]) => {
@@ -103,18 +103,18 @@ const passing: readonly (readonly [string, Edit?])[] = [
 ];
 
 for (const [reason, code, edit] of refused)
-  test(`refused: ${JSON.stringify(code)}`, () => assert.match(reasonFor(code, edit) ?? 'It passes.', reason));
+  test(`the gate rejects: ${JSON.stringify(code)}`, () => assert.match(reasonFor(code, edit) ?? 'It passes.', reason));
 
-for (const [code, edit] of passing) test(`passes: ${JSON.stringify(code)}`, () => assert.equal(reasonFor(code, edit), undefined));
+for (const [code, edit] of passing) test(`the gate accepts: ${JSON.stringify(code)}`, () => assert.equal(reasonFor(code, edit), undefined));
 
-test('trying an edit leaves the project as it is', () => {
+test('previewing an edit does not modify the original project', () => {
   const { project } = offerContextOf({ project: shelf }, '').options.context;
   const supposed = project?.supposing(new Map([['lib/shelf.ex', 'defmodule Shelf do\n  def added, do: 1\nend\n']]));
   assert.deepEqual([supposed?.code.mentions('added'), project?.code.mentions('added')], [true, false]);
   assert.deepEqual([project?.code.mentions('hidden'), supposed?.code.mentions('hidden')], [true, false]);
 });
 
-test('an edit names the test that mocks a call which it replaces', () => {
+test('an edit that replaces a mocked call gets a caveat naming the test file', () => {
   const [path, text] = ['lib/stock.ex', 'defmodule Stock do\n  def get(node), do: :rpc.call(node, Shelf, :get, [])\nend\n'];
   const at = text.indexOf('[])') + 2;
   const caveatBeside = (mock: string, newText = ', 5_000') => {

@@ -26,7 +26,7 @@ for (const [glob, matched, unmatched] of cases) {
   test(glob, () => assert.deepEqual(`${matched} ${unmatched}`.split(' ').filter(compileGlob(glob)), matched.split(' ')));
 }
 
-test('globs that make a regular expression backtrack exponentially end', () => {
+test('globs that would make a regular expression backtrack exponentially still terminate', () => {
   const path = `${'a'.repeat(60)}${'/a'.repeat(40)}`;
   for (const start of ['*a'.repeat(40), '**/a/'.repeat(30), '{a,a}'.repeat(60), `${'+('.repeat(20)}a|aa${')'.repeat(20)}`])
     assert.equal(compileGlob(`${start}b`)(path), false, start);

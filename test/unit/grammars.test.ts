@@ -1,4 +1,4 @@
-/** The injected grammars within the grammar that Elixir extensions bring, run by what VS Code runs. */
+/** Tests Netsplit's TextMate injection grammars on top of the standard Elixir grammar, using VS Code's tokenizer. */
 import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
@@ -19,7 +19,7 @@ const host = 'node_modules/tm-grammars/grammars/elixir.json';
 
 await loadWASM(readFileSync(createRequire(import.meta.url).resolve('vscode-oniguruma/release/onig.wasm')));
 
-/** The host's grammar, with or without ours. */
+/** Loads the Elixir grammar with the given injections. */
 async function grammar(injections: readonly Contribution[]): Promise<IGrammar> {
   const paths = new Map([['source.elixir', host], ...injections.map((one) => [one.scopeName, one.path] as const)]);
   const registry = new Registry({
@@ -38,7 +38,7 @@ async function grammar(injections: readonly Contribution[]): Promise<IGrammar> {
 const plain = await grammar([]);
 const marked = await grammar(injected);
 
-/** Each character with its scopes, without ours. */
+/** Returns each character with its scopes, excluding those that Netsplit adds. */
 function characters(within: IGrammar, text: string): readonly string[] {
   return tokenize(within, text).flatMap(({ text: piece, scopes }) => {
     const theirs = scopes.filter((scope) => !/\.distributed\.|\.netsplit$/.test(scope)).join(' ');
@@ -51,7 +51,7 @@ interface Piece {
   readonly scopes: readonly string[];
 }
 
-/** The text in pieces of one scope each. */
+/** Returns the tokens of the text, each with its scopes. */
 function tokenize(within: IGrammar, text: string): readonly Piece[] {
   const pieces: Piece[] = [];
   let state = null as Parameters<IGrammar['tokenizeLine']>[1];
@@ -63,13 +63,13 @@ function tokenize(within: IGrammar, text: string): readonly Piece[] {
   return pieces;
 }
 
-/** What stands under a scope of ours, in the order of the text. */
+/** Returns the text of the tokens that have `scope` or a subscope of it, in source order. */
 function under(scope: string, text: string): readonly string[] {
   let last: Piece | undefined;
   const found: string[] = [];
   for (const piece of tokenize(marked, text)) {
     const isUnder = piece.scopes.some((one) => one === scope || one.startsWith(`${scope}.`));
-    // The colon of an atom is a piece of its own.
+    // An atom's colon is a separate token, so join it to the name.
     if (isUnder) found.push(last?.text === ':' && found.at(-1) === ':' ? `${found.pop()}${piece.text}` : piece.text);
     last = piece;
   }
@@ -79,7 +79,7 @@ function under(scope: string, text: string): readonly string[] {
 const modules = (text: string) => under('support.class.distributed', text);
 const functions = (text: string) => under('support.function.distributed', text);
 
-test('calls of what works across nodes are marked', () => {
+test('calls to distributed APIs are highlighted', () => {
   const text = `:global.register_name(:leader, self(), &:global.random_notify_name/3)
 :erpc.call(node, Stock, :count, [sku], 5_000) |> :ra.process_command()
 Enum.map(Node.list(), &Node.ping/1)
@@ -97,7 +97,7 @@ Phoenix.PubSub.broadcast!(MyApp.PubSub, topic, message)`;
   ]);
 });
 
-test('names in the cluster, behaviours and children are marked', () => {
+test('cluster-wide names, behaviours and child specs of distributed libraries are highlighted', () => {
   assert.deepEqual(modules('GenServer.start_link(__MODULE__, [], name: {:global, __MODULE__})'), [':global']);
   assert.deepEqual(modules('def via(key), do: {:via, Horde.Registry, {MyApp.Registry, key}}'), ['Horde', 'Registry']);
   assert.deepEqual(modules('name = {:via, :syn, {:users, id}}'), [':syn']);
@@ -108,7 +108,7 @@ test('names in the cluster, behaviours and children are marked', () => {
   assert.deepEqual(modules('Logger.info("#{inspect(Node.list())} of #{:pg.which_groups() |> length()}")'), ['Node', ':pg']);
 });
 
-test('what looks alike is left alone', () => {
+test('names that only resemble distributed APIs are not highlighted', () => {
   for (const text of [
     'MyApp.Node.list()',
     '%Node{value: 1}',
@@ -128,7 +128,7 @@ test('what looks alike is left alone', () => {
   }
 });
 
-test('nothing within strings, comments, documentation and sigils is marked', () => {
+test('nothing in strings, comments, documentation or sigils is highlighted', () => {
   for (const text of [
     '"call :global.register_name or Node.list()"',
     "'Node.list()'",
@@ -145,7 +145,7 @@ test('nothing within strings, comments, documentation and sigils is marked', () 
   }
 });
 
-test('every token keeps the scopes of its Elixir extension, below ours', () => {
+test('the injections preserve every scope of the Elixir grammar', () => {
   const sources = ['examples', 'design/code'].flatMap((folder) =>
     readdirSync(folder, { recursive: true, encoding: 'utf8' }).map((file) => path.join(folder, file)),
   );
@@ -160,7 +160,7 @@ test('every token keeps the scopes of its Elixir extension, below ours', () => {
   }
 });
 
-test('a comment that turns a rule off shows what it does, which rules it names, and where the reason begins', () => {
+test('a suppression comment has scopes for its directive, rule ids and reason separator', () => {
   const text = '  # netsplit:disable-for-next-line clock-wall-elapsed, rpc-in-loop -- the log shows -- wall-clock time';
   assert.deepEqual(under('keyword.other.directive.netsplit', text), ['netsplit:disable-for-next-line']);
   assert.deepEqual(under('variable.other.constant.rule.netsplit', text), ['clock-wall-elapsed', 'rpc-in-loop']);
@@ -176,7 +176,7 @@ test('a comment that turns a rule off shows what it does, which rules it names, 
   }
 });
 
-test('a comment that turns nothing off looks like any other', () => {
+test('malformed or quoted suppression comments get no extra scopes', () => {
   for (const text of [
     '# netsplit:disable-for-next-lin rpc-in-loop',
     '# netsplit:disable-for-next-line',

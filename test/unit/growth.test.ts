@@ -1,6 +1,6 @@
 /**
- * A rule gets through a file that has its example 1,000 times, in one function or in many, before its steps are spent. Texts of that length take
- * minutes to parse, so a few copies foretell the count, and only where that is too high are they really made.
+ * Each rule must stay within its step budget on a file with 1,000 copies of its example, in one function or in many. Such files take
+ * minutes to parse, so the step count is extrapolated from a few copies, and measured only if the estimate is over budget.
  */
 
 import assert from 'node:assert/strict';
@@ -18,11 +18,11 @@ import { parsedProject } from '../support/project';
 import { inManyFunctions, inOneFunction } from '../support/repeat';
 import { casesOf, isElixir, nameOf } from '../support/rule-cases';
 
-/** The texts of one example are parsed many times over. Their facts are made anew each time, since what a rule remembers of them saves steps. */
+/** Caches parse trees, since the same texts recur. Facts are rebuilt each time, or a rule's memoised results would lower its count. */
 const trees = new Map<string, PackedTree>();
 const extract = await createExtractor((text, parse) => trees.get(text) ?? trees.set(text, parse(text)).get(text)!);
 
-/** The steps that the rule takes for the example, repeated so many times. */
+/** Returns the number of steps that the rule takes on `text`, in the example's project. */
 function stepsFor(rule: Rule, example: Example, text: string): number {
   const { path, project: others } = example;
   const file = extract(path, text);
@@ -36,8 +36,8 @@ function stepsFor(rule: Rule, example: Example, text: string): number {
 }
 
 /**
- * The steps for 1,000 copies, as those for `apart`, twice and three times as many foretell them. Loops within loops take steps that are a polynomial
- * of the copies, and no rule has three of them.
+ * Estimates the steps for 1,000 copies by fitting a quadratic to the counts at 1, 2 and 3 times `apart` copies. A quadratic is enough
+ * because no rule nests three loops.
  */
 function foretold(stepsAt: (times: number) => number, apart: number): number {
   const [first, second, third] = [1, 2, 3].map((times) => stepsAt(times * apart)) as [number, number, number];
@@ -46,7 +46,7 @@ function foretold(stepsAt: (times: number) => number, apart: number): number {
 }
 
 for (const rule of rules) {
-  test(`${rule.id} gets through 1,000 of its examples`, () => {
+  test(`${rule.id} stays within its step budget on 1,000 copies of each example`, () => {
     for (const example of casesOf(rule)) {
       const source = example.bad ?? example.good;
       if (source === undefined || !isElixir(example)) continue;
@@ -54,7 +54,7 @@ for (const rule of rules) {
       trees.clear();
       for (const repeat of [inOneFunction, inManyFunctions]) {
         const stepsAt = (times: number) => stepsFor(rule, example, repeat(text, times, extract));
-        // What a rule looks at only so often bends the first counts, not later ones.
+        // Work that a rule caps distorts the counts for few copies, so retry the estimate with more.
         if ([2, 30, 60].some((apart) => foretold(stepsAt, apart) <= ruleBudget)) continue;
         const steps = stepsAt(1000);
         assert.ok(steps <= ruleBudget, `${nameOf(example)}, ${repeat.name}: ${steps} steps`);

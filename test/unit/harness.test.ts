@@ -1,4 +1,4 @@
-/** The harness of the rules notices each thing that it is there for. */
+/** Tests that the rule test harness detects each kind of defect in a rule. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { createExtractor } from '../../core/elixir/extract';
@@ -26,7 +26,7 @@ function defectsIn(rule: Sample, others: readonly Rule[] = []): readonly string[
   return defectsOf(rule, { ...rule, reason: rule.rationale, sections: [], examples }, cases, others, extract);
 }
 
-/** A rule for which all holds. */
+/** A rule that passes every check of the harness. */
 const sample: Sample = {
   id: 'sample-rule',
   summary: 'Remote call without a timeout.',
@@ -75,7 +75,7 @@ function withFindings(change: (finding: Finding, text: string) => readonly Findi
   };
 }
 
-/** The sample with a fix that puts `text` behind the arguments. */
+/** Returns the sample rule with a different title on its fix. */
 const withTitle = (title: string): Sample => withFindings(({ fix, ...f }) => [{ ...f, ...(fix && { fix: { ...fix, title } }) }]);
 
 function withFix(text: string): Sample {
@@ -84,7 +84,7 @@ function withFix(text: string): Sample {
   ]);
 }
 
-test('the harness finds nothing wrong with a rule for which all holds', () => {
+test('the harness reports no defects for a valid rule', () => {
   assert.deepEqual(defectsIn(sample), []);
 });
 
@@ -97,7 +97,7 @@ const other: Sample = {
   },
 };
 
-/** Rules with one thing wrong, and what the harness has to say about each. */
+/** Rules with one defect each, and the message expected from the harness. */
 const wrong: readonly { readonly what: string; readonly rule: Sample; readonly defect: RegExp; readonly rules?: readonly Rule[] }[] = [
   { what: 'an id that is one word', rule: { ...sample, id: 'sample' }, defect: /The id `sample`/ },
   { what: 'a summary without a full stop', rule: { ...sample, summary: 'Remote call' }, defect: /summary/ },
@@ -252,7 +252,7 @@ for (const { what, rule, defect, rules: others = [] } of wrong) {
   });
 }
 
-test('updating rewrites the expected edits that differ, and nothing else', () => {
+test('updating a case file rewrites only the expected edits that differ', () => {
   const suggesting = withFindings(({ fix, ...finding }) => [
     {
       ...finding,

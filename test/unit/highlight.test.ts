@@ -1,4 +1,4 @@
-/** What each piece of Elixir is coloured as where no grammar is installed. */
+/** Tests the built-in Elixir highlighter, which is used when no Elixir grammar is installed. */
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import test from 'node:test';

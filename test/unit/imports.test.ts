@@ -1,4 +1,4 @@
-/** Who may import what: the borders that docs/contributing/architecture.md describes. */
+/** Enforces the import boundaries described in docs/contributing/architecture.md. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { circlesIn, type Import, importsIn, readSources, unusedExportsIn } from '../support/imports';
@@ -8,14 +8,17 @@ const isLocal = (from: string): boolean => /^(?:core|design|doctor|host|lab|serv
 
 interface Border {
   readonly name: string;
-  /** The importing files that it is about. */
+  /** Matches the importing files that the boundary applies to. */
   readonly files: RegExp;
   allows(imported: Import, file: string): boolean;
-  /** Imports that it must refuse. */
+  /** Sample imports that must be rejected, to show that the check works. */
   readonly refuses: readonly (readonly [file: string, from: string])[];
 }
 
-/** Within `root`, a folder or file imports only itself and earlier layers. The names of one layer stand beside each other. */
+/**
+ * Within `root`, a folder or file may import only itself and earlier layers. Space-separated names share a layer and may not import each
+ * other.
+ */
 function layers(root: string, order: readonly string[]): Border['allows'] {
   const nameOf = (file: string) => file.slice(root.length + 1).split('/')[0] ?? '';
   const levelOf = (file: string) => order.findIndex((layer) => layer.split(' ').includes(nameOf(file)));
@@ -32,7 +35,7 @@ const only =
 const tree = /^core\/elixir\/(?:node|parser|read|highlight|lower|lowering\/.+|layout\/.+)$/;
 const forRules =
   /^core\/(?:analysis\/|elixir\/(?:ir|facts|kernel|step-budget)$|project\/|libraries\/|text\/|lint\/(?:edits\/.+|coverage|rule|suggestion)$)/;
-/** What makes a result or a picture of a saved history. */
+/** Matches the modules that turn a drill's history into its result or picture. */
 const judging =
   'lab/drill/(?:judge|failure|clash|crossing|made-up-calls|fenced|coverage|traffic-coverage|result|spec|script/timeline|picture/.+)$';
 
@@ -50,7 +53,7 @@ const borders: readonly Border[] = [
     ],
   },
   {
-    name: 'no folder of core imports one that stands above it',
+    name: 'folders of core import only lower layers',
     files: /^core\//,
     allows: layers('core', [
       'incremental',
@@ -73,7 +76,7 @@ const borders: readonly Border[] = [
     ],
   },
   {
-    name: 'no folder of the analysis imports one that stands above or beside it',
+    name: 'folders of core/analysis import only lower layers',
     files: /^core\/analysis\//,
     allows: layers('core/analysis', [
       'values sources',
@@ -89,7 +92,7 @@ const borders: readonly Border[] = [
     refuses: [['core/analysis/values/origins', 'core/analysis/calls/call-graph']],
   },
   {
-    name: 'only the parser, the lowering, the layout and the highlighter know the tree',
+    name: 'only the parser, lowering, layout and highlighter import the syntax tree',
     files: /^core\//,
     allows: ({ from }, file) =>
       tree.test(file) ||
@@ -99,7 +102,7 @@ const borders: readonly Border[] = [
     refuses: [['core/analysis/values/origins', 'core/elixir/node']],
   },
   {
-    name: 'rules see facts, the project, libraries, edits and the folders of their family, and no other rule',
+    name: 'rules import facts, the project, libraries, edits and the helpers of their family, but no other rule',
     files: /^core\/rules\/(?!(?:index|list)$)/,
     allows: ({ from }, file) => forRules.test(from) || new RegExp(`^core/rules/${file.split('/')[2]}/(?:analysis|edits)/`).test(from),
     refuses: [['core/rules/rpc/one', 'core/rules/clock/analysis/time-flow']],
@@ -115,7 +118,7 @@ const borders: readonly Border[] = [
     ],
   },
   {
-    name: 'the design knows no host, no tree, no analysis and no rules',
+    name: 'design imports only itself, core/text and core/libraries',
     files: /^design\//,
     allows: only(/^(?:design|core\/(?:text|libraries))\//),
     refuses: [
@@ -126,7 +129,7 @@ const borders: readonly Border[] = [
     ],
   },
   {
-    name: 'no folder of the design imports one that stands above or beside it',
+    name: 'folders of design import only lower layers',
     files: /^design\//,
     allows: layers('design', ['shared', 'assistant decide', 'code simulate', 'evaluate', 'show']),
     refuses: [
@@ -135,7 +138,7 @@ const borders: readonly Border[] = [
     ],
   },
   {
-    name: 'doctor knows no host, no tree, no analysis and no rules, and only its remedies know the recipes of the design',
+    name: 'doctor imports no host API, syntax tree, analysis or rules, and only doctor/remedies imports design recipes',
     files: /^doctor\//,
     allows: ({ from }, file) =>
       /^(?:doctor\/|design\/shared\/|core\/(?:text|libraries)\/|core\/lint\/(?:evidence|linter)$|core\/project\/formation\/(?:model|rows)$)/.test(
@@ -149,7 +152,7 @@ const borders: readonly Border[] = [
     ],
   },
   {
-    name: 'the lab knows of core only text, libraries, the picture and what a severity is',
+    name: 'the lab imports from core only text, libraries, the picture and rule types',
     files: /^lab\//,
     allows: ({ from, isType }) =>
       /^(?:lab\/|host\/paths$|node:|netsplit:agent$|core\/(?:text|libraries|picture)\/)/.test(from) ||
@@ -160,7 +163,7 @@ const borders: readonly Border[] = [
     ],
   },
   {
-    name: 'no part of the lab imports one that stands above or beside it',
+    name: 'parts of the lab import only lower layers',
     files: /^lab\//,
     allows: layers('lab', [
       'error history shard source stop',
@@ -178,7 +181,7 @@ const borders: readonly Border[] = [
     ],
   },
   {
-    name: 'histories and oracles know no host and no nodes',
+    name: 'histories and oracles import no host API and no code that runs nodes',
     files: /^lab\/(?:history|oracles)\//,
     allows: ({ from }, file) => /^(?:lab\/history|core\/text)\//.test(from) || from.startsWith(`lab/oracles/${file.split('/')[2]}/`),
     refuses: [
@@ -213,7 +216,7 @@ const borders: readonly Border[] = [
     ],
   },
   {
-    name: 'the host knows of core only text and what a file system is',
+    name: 'host imports from core only text and the file system interface',
     files: /^host\//,
     allows: only(/^(?:host\/|node:|core\/text\/|core\/workspace\/files$)/),
     refuses: [['host/disk', 'cli/src/failure']],
@@ -248,7 +251,7 @@ for (const border of borders) {
   });
 }
 
-test('imports are seen', () => {
+test('importsIn finds type imports, re-exports and dynamic imports', () => {
   const text = ["import type { A } from '../b';", "export { type C, d as e } from './f';", "await import('node:fs');"].join('\n');
   assert.deepEqual(importsIn('core/text/a', text), [
     { from: 'core/b', isType: true, names: ['A'] },
@@ -257,7 +260,7 @@ test('imports are seen', () => {
   ]);
 });
 
-test('oracles, results and pictures read no clock, no chance and no process', () => {
+test('oracles, results and pictures use no clock, randomness or process state', () => {
   const pure = new RegExp(`^(?:lab/(?:history|oracles)/|${judging})`);
   const impure =
     /\b(?:Date\.now|new Date\(\)|performance\.|Math\.random|set(?:Timeout|Interval|Immediate)\(|process\.(?:env|hrtime|cwd|pid))/;
@@ -273,14 +276,14 @@ const twoFiles = new Map([
   ['x/b', "import type { A } from './a';\nexport const b: A = 1;"],
 ]);
 
-test('no files import each other in a circle, not even for types', () => {
+test('there are no circular imports, not even of types', () => {
   assert.deepEqual(circlesIn(twoFiles), ['x/a → x/b → x/a']);
   assert.deepEqual(circlesIn(files), []);
 });
 
 test('the product uses every value that it exports', () => {
   assert.deepEqual(unusedExportsIn(twoFiles), ['x/a: a']);
-  // VS Code calls `activate`, scripts/run.mjs reads `forScripts`, and `readCases` is the half of the pages' reader that the harness uses.
+  // VS Code calls `activate`, scripts/run.mjs reads `forScripts`, and the rule test harness uses `readCases`.
   const isEntry = (unused: string) => /: (?:(?:de)?activate|forScripts|readCases)$/.test(unused);
   assert.deepEqual(
     unusedExportsIn(files).filter((unused) => !isEntry(unused)),

@@ -1,4 +1,6 @@
-/** Logs and probes of a real release with three nodes, which start one after another. The third has the fault that names the folder. */
+/**
+ * Diagnoses logs and probes from a real release whose three nodes start in turn. Each fixture folder is named after the third node's fault.
+ */
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import test from 'node:test';
@@ -32,7 +34,7 @@ const expected: Record<string, readonly [fromLogs: string[], withProbe?: string[
 };
 
 for (const [incident, [fromLogs, withProbe = fromLogs]] of Object.entries(expected)) {
-  test(`one fault is one cause, without the warnings of the start: ${incident}`, () => {
+  test(`a fault gives its expected causes, without citing startup warnings: ${incident}`, () => {
     const diagnoses = [diagnose(incident, logs), diagnose(incident, both)];
     assert.deepEqual(diagnoses.map(strongOf), [fromLogs, withProbe]);
     for (const { causes, unknown } of diagnoses) {
@@ -44,21 +46,21 @@ for (const [incident, [fromLogs, withProbe = fromLogs]] of Object.entries(expect
   });
 }
 
-test('a start of one node after another has no cause: in files, with prefixes, and with the probe', () => {
+test('a healthy staggered start has no cause: as separate files, with pod prefixes, or with the probe', () => {
   const prefixed = logs.map((file) => read('staggered-start', file).replace(/^(?=.)/gm, `[pod/${file}/app] `)).join('');
   const merged = both.map((file) => read('staggered-start', file)).join('');
   const all = [logs, both, ['shop1.log', 'probe.txt']].map((files) => diagnose('staggered-start', files));
   for (const { causes, unknown } of [...all, diagnoseText(prefixed), diagnoseText(merged)]) assert.deepEqual([causes, unknown], [[], []]);
 });
 
-test('without the line that ends them, the same warnings have causes', () => {
+test('startup warnings do give causes if no log shows the later connection', () => {
   for (const files of [['shop1.log'], ['shop1.log', 'shop2.log']]) {
     const ids = idsOf(diagnose('staggered-start', files));
     assert.ok(ids.includes('port-blocked') && ids[0] !== 'peer-not-running', ids.join());
   }
 });
 
-test('a failure that begins after the peer connected is not over, and is counted from its own beginning', () => {
+test('a connection failure after the peer connected is ongoing, and counted separately from startup warnings', () => {
   const doctor = createDoctor();
   for (const file of logs) {
     doctor.open(file);
@@ -69,7 +71,7 @@ test('a failure that begins after the peer connected is not over, and is counted
   assert.deepEqual([first?.id, first?.evidence[0]?.log], ['peer-not-running', { file: 'shop1.log', line: 9, count: 1 }]);
 });
 
-test('a timeout at both ends is the link, and the probe rules out different tick times', () => {
+test('a tick timeout on both nodes blames the link, and the probe rules out differing tick times', () => {
   const timeout = (source: string, peer: string) => `${source} | 10:00:00.000 [error] ** Node :"${peer}" not responding **\n`;
   assert.deepEqual(strongOf(diagnoseText(timeout('a', 'b@10.0.0.2') + timeout('b', 'a@10.0.0.1'))), ['link-drops-packets']);
   const reconnects = 'b | 10:00:01.000 [info] [libcluster:x] connected to :"a@10.0.0.1"\n';
@@ -78,20 +80,20 @@ test('a timeout at both ends is the link, and the probe rules out different tick
   assert.ok(!idsOf(diagnose('frozen-and-resumed', ['shop1.log', 'probe.txt'])).includes('tick-times-differ'));
 });
 
-test('Mnesia that runs together again is a question and no cause, and the line of :global is cited', () => {
+test('a healed Mnesia split is an open question rather than a cause, and the :global log line is cited', () => {
   const { causes, unknown } = diagnose('epmd-on-other-address', both);
   assert.match(unknown.join(), /does not show whether anything was written/);
   assert.match(causes[0]?.evidence[0]?.text ?? '', /'global' at .* failed to connect to/);
   assert.doesNotMatch(JSON.stringify(causes), /4369/);
 });
 
-test('a misnamed node is one node', () => {
+test('a node dialled under a different name is listed once', () => {
   assert.deepEqual(diagnose('short-name', both).nodes?.slice(2), [
     { name: 'shop3@localhost', sees: [], notes: ['dialled as shop3@127.0.0.13'] },
   ]);
 });
 
-test('a connected node that cannot be dialled', () => {
+test('a connected node that cannot be dialled is diagnosed as listening on another address', () => {
   const diagnosis = diagnose('listens-on-loopback', ['probe.txt']);
   assert.deepEqual(idsOf(diagnosis), ['listens-on-other-address']);
   assert.match(diagnosis.causes[0]?.evidence[0]?.text ?? '', /The other direction works/);
@@ -110,7 +112,7 @@ test('TLS alerts count only if they are about distribution', () => {
   assert.ok(!idsOf(diagnoseText(alert('Unknown CA') + failure('10:00:03.000'))).includes('tls-distribution-mismatch'));
 });
 
-test('a cause in the files does not stand if the nodes show that it does not hold', () => {
+test('a cause from project files is dropped if the probe disproves it', () => {
   const place = { path: 'rel/env.sh.eex', line: 1, range: { start: 0, end: 1 } };
   const contradiction = {
     id: 'short-names',
@@ -124,7 +126,7 @@ test('a cause in the files does not stand if the nodes show that it does not hol
   assert.deepEqual(idsOf(diagnoseText(read('tls-on-one-node', 'probe.txt'), project)), ['tls-distribution-mismatch']);
 });
 
-test('one lost connection is the cause, and neither :global nor the bystander', () => {
+test('a single lost connection is blamed, not :global or the uninvolved node', () => {
   for (const files of [logs, both, ['shop2.log'], ['shop1.log', 'probe.txt']]) {
     const diagnosis = diagnose('one-link-closed', files);
     assert.deepEqual(strongOf(diagnosis), ['connection-lost', 'mnesia-diverged']);
@@ -135,7 +137,7 @@ test('one lost connection is the cause, and neither :global nor the bystander', 
   }
 });
 
-test('a node that logs that distribution is off is running, and is confirmed without rpc', () => {
+test('a node that logs that distribution is off counts as running, and gets a shell command to confirm it', () => {
   const withoutOwnName = both.map((file) => read('distribution-off', file).replace(/.*shop3.*not part of network/g, '')).join('');
   for (const diagnosis of [diagnose('distribution-off', both), diagnoseText(withoutOwnName)]) {
     assert.deepEqual(strongOf(diagnosis), ['node-not-distributed']);
@@ -144,7 +146,7 @@ test('a node that logs that distribution is off is running, and is confirmed wit
   }
 });
 
-test('the end of a node is the only cause, names that node, and cites no connection or secret', () => {
+test('an application exit is the only cause, names its node, and cites no connection line or secret', () => {
   for (const files of [logs, both]) {
     const diagnosis = diagnose('application-exits', files);
     assert.deepEqual(idsOf(diagnosis), ['application-exited']);
@@ -153,7 +155,7 @@ test('the end of a node is the only cause, names that node, and cites no connect
   }
 });
 
-test('SIGTERM is a cause only while peers miss the node', () => {
+test('SIGTERM is a cause only while peers fail to connect to the node', () => {
   const joined = 'b | 10:00:00.000 [libcluster:x] connected to :"a@10.0.0.1"\n';
   const stop = 'b | 10:01:00.000 SIGTERM received - shutting down\nb | 10:01:00.100 Application logger exited: :stopped\n';
   const missed = 'a | 10:01:05.000 [libcluster:x] unable to connect to :"b@10.0.0.2"\n'.repeat(5);
@@ -175,7 +177,7 @@ test('a node that rpc cannot reach is confirmed in a shell on its host', () => {
   assert.deepEqual([command, language, on], ['ss -ltnp | grep beam', 'sh', 'shop3@127.0.0.13']);
 });
 
-/** The first cause and its first evidence, with the probe of the first node alone: `rpc` cannot reach most of these nodes. */
+/** The expected top cause and its first evidence, by incident. Only the first node was probed: `rpc` cannot reach most stalled nodes. */
 const stalled: Record<string, readonly [cause: string, evidence: RegExp]> = {
   'open-files-leak': ['descriptors-exhausted', /shop3\S+ has 256 open files and sockets/],
   'port-limit': ['port-limit-reached', /shop3\S+ has 1024 ports/],
@@ -194,7 +196,7 @@ const stalled: Record<string, readonly [cause: string, evidence: RegExp]> = {
 };
 
 for (const [incident, [cause, evidence]] of Object.entries(stalled)) {
-  test(`the fault comes before its effects, and is not taken for a cookie: ${incident}`, () => {
+  test(`a stall ranks above its effects, and is not mistaken for a cookie mismatch: ${incident}`, () => {
     const diagnosis = diagnose(incident, both);
     assert.equal(diagnosis.causes[0]?.id, cause);
     assert.match(diagnosis.causes[0]?.evidence[0]?.text ?? '', evidence);

@@ -1,4 +1,4 @@
-/** Who sees whom, the project's names in the catalogue's commands, and the saved investigation. */
+/** Tests the grouping of nodes by connectivity, placeholders in diagnostic commands, and saved investigations. */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import test from 'node:test';
@@ -15,11 +15,11 @@ import { symptoms } from '../../doctor/symptoms';
 import { cause, cluster, markup, withMarkup } from '../support/diagnoses';
 import { storedAnswers } from '../support/stored-answers';
 
-test('grouping loses nothing: each node’s view follows from its group', () => {
+test("each node's view of the cluster can be reconstructed from its group", () => {
   const sides = fc.array(fc.integer({ min: 0, max: 4 }), { minLength: 1, maxLength: 14 });
   fc.assert(
     fc.property(sides, fc.array(fc.tuple(fc.nat(13), fc.nat(13)), { maxLength: 3 }), (side, flipped) => {
-      // Side 3 is alone, and side 4 does not answer.
+      // Nodes on side 3 are isolated, and nodes on side 4 do not answer.
       const isFlipped = (from: number, to: number) => flipped.some(([a, b]) => a === from && b === to);
       const nodes = cluster(side.length, (from, to) =>
         side[from] === 4 ? undefined : (side[from] === side[to] && side[from] !== 3) !== isFlipped(from, to),
@@ -38,7 +38,7 @@ test('grouping loses nothing: each node’s view follows from its group', () => 
   );
 });
 
-test('a node that only others name has an unknown view, and no link to another such node is claimed', () => {
+test("a node known only from other nodes' views has an unknown view and unconfirmed links", () => {
   const connections = connectionsOf([{ name: 'a@x', sees: ['b@x', 'c@x'], notes: [] }]);
   assert.deepEqual(
     connections.links.map(({ state }) => state),
@@ -50,7 +50,7 @@ test('a node that only others name has an unknown view, and no link to another s
   );
 });
 
-test('no investigation shows the catalogue’s example names', () => {
+test('no investigation contains example names such as MyApp', () => {
   for (const symptom of symptoms) assert.doesNotMatch(investigationOf(symptom).body, /MyApp|my[_-]app|\bapp@|bin\/app\b/, symptom.id);
 });
 
@@ -75,7 +75,7 @@ test('a saved diagnosis has every part of a bug investigation, also without a ca
   assert.doesNotMatch(saved([]), /Suspected: /);
 });
 
-test('log text stays text in the saved Markdown, and cannot forge a section of the knowledge base', () => {
+test('log text is escaped in the saved Markdown, and cannot forge a knowledge base section', () => {
   const section = investigationSection(investigateDiagnosis(withMarkup, markup.join(' '), {}));
   const code: string[] = [];
   marked.walkTokens(marked.lexer(`${section.heading}\n\n${section.body}`), (token) => {
@@ -104,7 +104,7 @@ test('a secret in the project’s code is masked in the excerpt, and other code 
   assert.match(elixir, /token: token/);
 });
 
-test('a shell passes the copied probe on unchanged', () => {
+test('the probe script survives shell quoting in every probe command', () => {
   for (const { command } of probeCommands('shop')) {
     // `set` keeps the words of the command without running it. Fly splits its last word again.
     const split = command.startsWith('fly') ? 'for last; do :; done; eval "set -- $last"; ' : '';

@@ -1,4 +1,4 @@
-/** `--changed-since`: which tests, calls and scenarios a change selects, and what is said of the rest. */
+/** Tests which tests, calls and scenarios `--changed-since` selects, and how it reports the rest. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { changeLines, describeChange } from '../../cli/src/race/change';
@@ -72,7 +72,7 @@ function project(modules: Modules, tests: Readonly<Record<string, Partial<Unit>>
   };
 }
 
-/** `Shop.buy` is a function, and `Shop.` the rest of the module. */
+/** Returns the impact of editing the named units. `Shop.buy` is a function, and `Shop.` is the module body outside functions. */
 function changing(code: ProjectCode, ...changed: readonly string[]): Impact {
   const isChanged = ({ module, name }: Unit) => changed.includes(`${module}.${name}`);
   const former = code.files
@@ -109,7 +109,7 @@ const shop = project(
   },
 );
 
-test('a change selects by function, through variables and libraries too', () => {
+test('a change selects the tests that reach the changed function, also through dynamic calls and library callbacks', () => {
   for (const [changed, expected] of [
     ['Shop.take', ['buy']],
     ['Shop.', ['buy', 'add', 'ship']],
@@ -124,7 +124,7 @@ test('a change selects by function, through variables and libraries too', () => 
     assert.deepEqual(testsOf(changing(shop, changed)), expected, changed);
 });
 
-test('a call whose module and function are both computed may run anything', () => {
+test('a fully dynamic call is assumed to reach any function', () => {
   const code = project({ Rpc: [{ run: { dynamic: [{ name: null, arity: null }] } }], Card: [{ refund: {} }] }, { rpc: calls('Rpc.run') });
   assert.deepEqual(testsOf(changing(code, 'Card.refund')), ['rpc']);
 });
@@ -194,7 +194,7 @@ test('a call is selected if it can run changed code, or changed code gives it it
   assert.deepEqual(selected(changing(web, 'Cart.mount'), call('Shop.buy'), call('Shop.log')), [true, false]);
 });
 
-test('what runs at the start, or inside every call, selects all', () => {
+test('a change to code that runs at startup or in every call selects all tests', () => {
   const code = project(
     {
       App: [{ start: { ...calls('Cache.init'), mentions: ['Sweeper'] } }],
@@ -210,19 +210,19 @@ test('what runs at the start, or inside every call, selects all', () => {
   assert.deepEqual(testsOf(changing(code, 'Sweeper.sweep')), []);
 });
 
-test('the start of a supervised child selects all, and its other functions do not', () => {
+test("a change to a supervised child's `init` selects all tests, but one to its other functions does not", () => {
   const modules: Modules = { App: [{ start: { mentions: ['Locks'] } }], Locks: [{ init: {}, take: {} }], Shop: [{ buy: {} }] };
   const code = project(modules, { buy: calls('Shop.buy') }, { starts: ['App'] });
   assert.deepEqual([changing(code, 'Locks.init').all, changing(code, 'Locks.take').all], ['Locks.init', undefined]);
 });
 
-test('an attribute that a macro read changes its module when it is removed', () => {
+test('removing an attribute that a macro reads counts as a change to its module', () => {
   const present = shop.files.find(({ path }) => path === 'lib/Card.ex') ?? assert.fail();
   const former = { ...present, units: [...present.units, unit('Card', '@decorate')] };
   assert.deepEqual(testsOf(new Impact({ ...shop, former: [former] }, [{ path: former.path, namedBy: [] }], places)), ['pay']);
 });
 
-test('code is compared by what it means, not by its file', () => {
+test('moving a function is not a change, but changing an alias or attribute value that it uses is', () => {
   const buy = unit('Shop', 'buy', { ...calls('Repo.insert'), locals: ['@limit'] });
   const [one, two] = [unit('Shop', '@limit', { digest: '1' }), unit('Shop', '@limit', { digest: '2' })];
   const aliasing = (full: string) => ({ names: { aliases: [['Repo', full] as const], imports: [] } });
@@ -232,7 +232,7 @@ test('code is compared by what it means, not by its file', () => {
   assert.deepEqual(editedNodes([file('a.ex', [buy])], []), ['Shop buy']);
 });
 
-test('a file that is not compiled selects by its place', () => {
+test('the path of a changed non-compiled file determines what it selects', () => {
   const expected = {
     all: ['mix.exs', 'mix.lock', '../mix.lock', 'config/test.exs', 'config/runtime.exs', '.env', 'priv/repo/migrations/1_items.exs'].concat(
       [...['priv/repo/structure.sql', 'db/2_more.exs', 'src/lexer.erl', 'deps/ecto/lib/ecto.ex', '../shared/lib/a.ex', '../shared']],
@@ -271,7 +271,7 @@ test('a file that is not compiled selects by its place', () => {
   assert.deepEqual([helper.tests, helper.selects(call('Shop.add'))], [shop.tests, true]);
 });
 
-test('a pair runs if either call is selected, and the rest is left out by name', async () => {
+test('a pair runs if either call is selected, and skipped tests and scenarios are listed', async () => {
   const changed = { since: 'main', commit: '1', files: ['lib/Shop.ex'] };
   const selection = new ChangeSelection(changing(shop, 'Shop.take', 'Card.refund'), changed, shop.tests, []);
   for await (const _ of selection.noting([call('Shop.buy'), call('Shop.add')]));

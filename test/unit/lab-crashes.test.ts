@@ -1,4 +1,4 @@
-/** The oracle of crashes, on seeded programs of a small model; its messages; and the choice of recorded calls to crash. */
+/** Tests the crash oracle on seeded programs of a small model, its messages, and which recorded calls are chosen for crashing. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import type { Step } from '../../lab/history/race';
@@ -30,38 +30,38 @@ function forWork(operations: readonly Operation[], holds: (work: readonly Operat
 const faultsOf = (...args: Parameters<typeof crashAll>) =>
   [...new Set(crashAll(...args).flatMap(({ damages }) => damages.map(({ fault }) => fault)))].sort().join();
 
-test('a call in one transaction never fails, wherever it dies', () => {
+test('a call in one transaction passes the crash oracle at every crash point', () => {
   forWork([...inDatabase, 'check', 'mark', 'take'], (work) => faultsOf(['begin', ...work, 'commit'], { isExhaustive: true }) === '');
   forWork(inDatabase, (work) => faultsOf(['begin', 'check', 'mark', ...work, 'commit'], { isJob: true, isExhaustive: true }) === '');
 });
 
-test('a mark before the work leaves it half done', () => {
+test('marking work as done before doing it is reported as half-done', () => {
   forWork([...idempotent, ...rows, ...effects], (work) => faultsOf(['check', 'mark', ...work]) === 'half-done');
   forWork(effects, (work) => faultsOf(['check', 'begin', 'mark', 'set', 'commit', ...work]) === 'half-done');
 });
 
-test('work before the mark is done twice, unless it is idempotent', () => {
+test('marking work as done after doing it is reported as done-twice, unless it is idempotent', () => {
   forWork([...rows, ...effects], (work) => faultsOf(['check', ...work, 'mark']) === 'done-twice');
   forWork(idempotent, (work) => faultsOf(['check', ...work, 'mark'], { isExhaustive: true }) === '');
 });
 
-test('a rollback does not undo an effect', () => {
+test('an external effect inside a transaction is reported as done-twice', () => {
   forWork(effects, (work) => faultsOf(['check', 'begin', 'mark', ...work, 'commit']) === 'done-twice');
 });
 
-test('a call that is meant to be repeated is not judged by what it repeats, but by the rest', () => {
+test('work that every call repeats is not reported as done-twice, but the rest of the call is still checked', () => {
   forWork([...idempotent, ...rows, ...effects], (work) => faultsOf(work, { isExhaustive: true }) === '');
   forWork(['add', 'insert', 'mail'], (work) => faultsOf([...work, 'check', 'mark', 'job']) === 'half-done');
 });
 
-test('the crash points find what a crash after every step finds', () => {
+test('the chosen crash points find the same faults as crashing after every step', () => {
   forWork([...idempotent, ...rows, ...effects, 'check', 'mark', 'mark'], (work) => {
     const program: Operation[] = ['check', ...work, 'mark'];
     return faultsOf(program) === faultsOf(program, { isExhaustive: true });
   });
 });
 
-test('a job must leave the rows of one run', () => {
+test('a retried job must leave the same rows and effects as a single run', () => {
   forWork([...rows, ...effects], (work) => faultsOf(work, { isJob: true }) === 'done-twice');
   forWork([...idempotent, 'try'], (work) => faultsOf(work, { isJob: true }) === '');
   assert.equal(faultsOf(['next'], { isJob: true }), '');
@@ -71,7 +71,7 @@ test('rows that are deleted and not put back are half done, not deleted twice', 
   assert.equal(faultsOf(['check', 'mark', 'clear', 'refill']), 'half-done');
 });
 
-test('what is ignored is not compared', () => {
+test('the crash oracle skips ignored tables and columns', () => {
   assert.equal(faultsOf(['check', 'mark', 'insert', 'add'], { ignore: ['fees', 'wallets.balance'] }), '');
 });
 
@@ -87,7 +87,7 @@ test('of two errors, the message names the value that stays wrong rather than a 
   assert.match(reported(['check', 'mark', 'insert', 'set']).message, /`accounts\.plan` is free .* and `WRITE accounts` one transaction\.$/);
 });
 
-test('the severity is what a maintainer would do about it', () => {
+test('each kind of crash damage gets its expected severity, rule and line', () => {
   const cases: readonly (readonly [string, readonly Operation[], boolean?])[] = [
     ['error race-half-done 2', ['check', 'mark', 'set']],
     ['error race-half-done 2', ['check', 'mark', 'log', 'insert']],
@@ -133,7 +133,7 @@ test('a failure says where the call died, what is wrong and what to do', () => {
   assert.deepEqual(reported(['insert'], true).differences, ['fees: 2 rows; after one whole run: 1']);
 });
 
-test('a loop, a long call and the lock of a session limit the crash points', () => {
+test('loops, long calls and session-level advisory locks limit the crash points', () => {
   const [write, read] = stepsOf(['insert', 'read']) as [Step, Step];
   assert.deepEqual(crashPoints(Array.from({ length: 9 }, () => ({ ...write }))), { points: [1, 2, 8], omitted: 5 });
   assert.equal(crashPoints(stepsOf(Array(30).fill('insert'))).omitted, 9);
@@ -141,7 +141,7 @@ test('a loop, a long call and the lock of a session limit the crash points', () 
   assert.deepEqual(crashPoints([lock, ...stepsOf(['add', 'add']), lock, ...stepsOf(['log'])]), { points: [], omitted: 2 });
 });
 
-test('a transaction that is rolled back or changes nothing is no durable step', () => {
+test('a rolled-back or no-op transaction is not a durable step', () => {
   const steps = stepsOf(['upsert', 'begin', 'upsert', 'commit', 'begin', 'add', 'commit']);
   const rolledBack = steps.map((step) => (step.label === 'COMMIT' ? { ...step, label: 'ROLLBACK' } : step));
   assert.deepEqual([durableSteps(steps).length, durableSteps(rolledBack).length], [2, 1]);

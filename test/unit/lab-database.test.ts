@@ -26,7 +26,7 @@ test('Repos of one database share a scratch database, and a replica follows its 
   assert.deepEqual(plan(repos), ['Main Jobs Replica', 'Shard', 'Reports']);
 });
 
-test('only loopback and Unix sockets are on this machine', () => {
+test('only loopback and Unix socket database hosts are accepted unless explicitly allowed', () => {
   for (const host of ['localhost', 'LOCALHOST', '127.0.0.1', '::1', '/run/postgresql/.s.PGSQL.5432'])
     assert.deepEqual(plan([repo('Main', host, 'shop')]), ['Main']);
   for (const hosts of ['db', '192.0.2.1', 'localhost.invalid', '127.0.0.1.invalid', 'localhost db']) {
@@ -35,7 +35,7 @@ test('only loopback and Unix sockets are on this machine', () => {
   }
 });
 
-test('a listed Repo must be usable', () => {
+test('a listed Repo with no database, an unsupported adapter or a config error is rejected', () => {
   assert.throws(() => plan([repo('Main', 'localhost', null)]), /Main has no database/);
   assert.throws(() => plan([{ name: 'Main', adapter: 'Ecto.Adapters.MyXQL', listed: true, listedBy: [] }]), /uses Ecto.Adapters.MyXQL/);
   const error = 'could not fetch environment variable "DATABASE_URL" because it is not set';
@@ -45,7 +45,7 @@ test('a listed Repo must be usable', () => {
   );
 });
 
-test('only a name that the lab made can be dropped', () => {
+test('only scratch database names can be dropped', () => {
   const name = newScratchName();
   assert.ok(isScratchName(name));
   for (const other of ['netsplit', 'netsplit_test', `${name}_copy`, `my_${name}`, 'netsplit_0123456789abcde_01234567']) {
@@ -56,7 +56,7 @@ test('only a name that the lab made can be dropped', () => {
 
 type Written = Readonly<Record<string, readonly string[]>>;
 
-/** Of Shop.Repo, with these aliases in `mix.exs`. With `child`, the application is in an umbrella and has those. */
+/** Returns the migration plan of Shop.Repo, given the `root` Mix aliases. `child` makes it an umbrella application with its own aliases. */
 function migrations(root: Written, child?: Written, mixEnv = 'test') {
   const project = (application: string | null, aliases: Written) => ({
     application,
@@ -68,7 +68,7 @@ function migrations(root: Written, child?: Written, mixEnv = 'test') {
   return planMigrations(repo('Shop.Repo', 'localhost', 'shop', { application: 'shop', priv: 'db' }), aliases, mixEnv, true);
 }
 
-test('migrations come from where the aliases take them', () => {
+test('migration paths and prefixes are taken from the Mix aliases', () => {
   const both = '--migrations-path db/migrations/ --migrations-path=more';
   const cases: readonly (readonly [string, ...Parameters<typeof migrations>])[] = [
     ['db/migrations', {}],
@@ -94,13 +94,13 @@ test('migrations come from where the aliases take them', () => {
   }
 });
 
-test('a structure is loaded if an alias loads it for that Repo', () => {
+test('a structure dump is loaded if an alias runs `ecto.load` for that Repo', () => {
   assert.equal(migrations({ test: ['ecto.load -r Other.Repo'] }).structure, null);
   assert.deepEqual(migrations({ fresh: ['ecto.load'] }).structure, { directory: '.', file: null });
   assert.deepEqual(migrations({}, { test: ['ecto.load -d dump.sql'] }).structure, { directory: 'apps/shop', file: 'apps/shop/dump.sql' });
 });
 
-test('what a scenario creates has the same names in each run', () => {
+test('randomly named database schemas get stable names across runs', () => {
   const tenants = (...schemas: string[]) => schemas.flatMap((schema) => [null, 'items'].map((table) => ({ schema, table })));
   const setup = tenants('acme', 'kqz', 't_9');
   const rename = stableNames(tenants('acme', 'wvx', 't_2'), setup, [...setup, ...tenants('org_77af', 'globex')]);

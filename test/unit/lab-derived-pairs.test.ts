@@ -1,4 +1,7 @@
-/** Siblings, rivals and limits: from a recording to pairs, which of them are kept, and which of their failures are reported. */
+/**
+ * Tests the race pairs derived from recorded calls, which are kept, and which failures are reported. A sibling is the same call on a
+ * similar row, a rival is another call on the same row, and a limit pair starts one row below a limit.
+ */
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import test from 'node:test';
@@ -49,12 +52,12 @@ const files = {
   },
 };
 
-/** `@7` is an id, and `%7` a UUID. */
+/** Expands shorthand: `@7` to an integer id, and `%7` to a UUID. */
 const long = (text: string) =>
   text.replace(/@(\d+)/g, (_, n) => `${700_000_000 + Number(n)}`).replace(/%(\d)/g, (_, n) => `00000000-0000-4000-8000-00000000000${n}`);
 const short = (text: string) => text.replace(/00000000-0000-4000-8000-0{11}/g, '%').replace(/\b70{6}(\d\d)\b/g, (_, n) => `@${Number(n)}`);
 
-/** The term is one string that holds the source. */
+/** Builds a recorded call. Its arguments are stored as a single Erlang binary that contains `source`. */
 function call(name: string, source: string, ran: readonly Statement[], rows: Snapshot, more: Partial<CallEvent> = {}): CallEvent {
   const text = long(source);
   const term = Buffer.concat([Buffer.from([131, 109, 0, 0, 0, text.length]), Buffer.from(text)]);
@@ -110,7 +113,7 @@ const team = (...roles: readonly string[]): Snapshot => ({
 const remove = (source: string, rows: Snapshot) => call('remove', source, ['countMembers', 'deleteMember'], rows);
 const decide = (name: string, source: string, rows: Snapshot) => call(name, source, ['getOffer', 'updateStatus'], rows);
 
-test('a sibling is the most similar row, also by the rows that refer to it', async () => {
+test('a sibling call targets the most similar row, also judged by the rows that refer to it', async () => {
   const rows = team('owner', 'guest', 'owner');
   assert.deepEqual(await pairsOf(remove('@10', rows)), ['sibling remove(@10) remove(@12)']);
   assert.deepEqual(await pairsOf(remove('@1, "%0"', rows)), ['sibling remove(@1, "%0") remove(@1, "%2")']);
@@ -120,7 +123,7 @@ test('a sibling is the most similar row, also by the rows that refer to it', asy
   assert.deepEqual(await pairsOf(remove('@10', team('owner'))), []);
 });
 
-test('an actor and a target change places', async () => {
+test('a sibling call swaps the actor and the target', async () => {
   assert.deepEqual(await pairsOf(remove('"%0", "%1"', team('owner', 'owner'))), ['sibling remove("%0", "%1") remove("%1", "%0")']);
   assert.deepEqual(await pairsOf(remove('"%0", @11', team('owner', 'owner'))), [
     'sibling remove("%0", @11) remove("%1", @11)',
@@ -128,7 +131,7 @@ test('an actor and a target change places', async () => {
   ]);
 });
 
-test('siblings are also tried as the last two of their kind', async () => {
+test('sibling calls are also raced with only their two similar rows left', async () => {
   const { pairs } = await derive([remove('@10', team('owner', 'owner', 'owner', 'guest'))]);
   assert.deepEqual(
     pairs.map(({ a }) => rowsOf(a, 'members').length),
@@ -154,7 +157,7 @@ test('a copy in SQLite keeps the storage class of each value', () => {
   assert.equal(row, "2,X'00000000000040008000000000000001','it''s2',NULL");
 });
 
-test('a rival gets the row of the other test, and the rows that belong to it', async () => {
+test("a rival call is rewritten to use the other test's row and its related rows", async () => {
   const accept = decide('accept', '@1', { users: ['%1,a', '%2,b'], offers: ['@1,%2,A,open'] });
   const withdraw = decide('withdraw', '"%3", %{"id" => "@2"}', { users: ['%3,c'], offers: ['@2,%3,B,open'] });
   assert.deepEqual(await pairsOf(accept, withdraw), ['rival accept(@1) withdraw("%2", %{"id" => "@1"})']);
@@ -163,7 +166,7 @@ test('a rival gets the row of the other test, and the rows that belong to it', a
   assert.deepEqual([pair?.a.snapshot, pair?.b.place], [accept.snapshot, null]);
 });
 
-test('rivals may be one function, and name their row by a code or a token', async () => {
+test('rival calls may use the same function, and identify their row by a code or token', async () => {
   const [x, y] = [{ offers: ['@1,,A-1,open'] }, { offers: ['@2,,B-2,open'] }];
   const [pair = ''] = await pairsOf(decide('move', '"A-1", :won', x), decide('move', '"B-2", :lost', y));
   assert.match(pair, /^rival move\("(A-1|B-2)", :\w+\) move\("\1", :\w+\)$/);
@@ -172,20 +175,20 @@ test('rivals may be one function, and name their row by a code or a token', asyn
   assert.deepEqual(await pairsOf(decide('accept', p, x), decide('decline', q, y)), [`rival accept(${p}) decline(${p})`]);
 });
 
-test('rivals start from a state that both had, or else from each of theirs', async () => {
+test("rival calls start from a row state that both were recorded with, or else from each one's state", async () => {
   const from = (name: string, id: string, status: string) => decide(name, id, { offers: [`${id},,A,${status}`] });
   const both = [from('accept', '@1', 'draft'), from('decline', '@2', 'sent')];
   assert.deepEqual(await pairsOf(...both), ['rival accept(@1) decline(@1)', 'rival decline(@2) accept(@2)']);
   assert.deepEqual(await pairsOf(...both, from('accept', '@3', 'sent')), ['rival accept(@3) decline(@3)']);
 });
 
-test('calls are no rivals if they share no table, or one only sends a token again', async () => {
+test('calls are not rivals if they share no table, or if one only renews a token', async () => {
   const rows = { offers: ['@1,,A,open'] };
   const resend = call('resend', '@1', ['getOffer', 'updateToken'], rows);
   assert.deepEqual(await pairsOf(decide('accept', '@1', rows), resend, remove('@10', team('owner'))), []);
 });
 
-test('a limit starts one row below its refusal, with two names', async () => {
+test('a limit pair starts one row below the limit, with a distinct slug for each call', async () => {
   const add = call('add', '%{team_id: @2, slug: "one"}', ['countRooms', 'insertRoom'], { teams: ['@2'] });
   const full = { teams: ['@1', '@3'], rooms: ['@11,@1,one', '@12,@1,two', '@13,@3,other'] };
   const refused = (name: string, source: string) => call(name, source, ['countRooms'], full, { refusal: ':limit' });
@@ -200,7 +203,7 @@ test('a limit starts one row below its refusal, with two names', async () => {
   ]);
 });
 
-test('a call that reads what it writes is repeated with its largest amounts, and longer if a test sees it refused', async () => {
+test('a read-then-write call is repeated with its largest amounts, and more often if a test saw it refused', async () => {
   const spend = (amount: number, more = {}) => ({
     ...call('spend', `@1, ${amount}`, ['getOffer', 'updateStatus'], { offers: ['@1,,A,open'] }, more),
     place: { path: 'test/spend_test.exs', line: amount },
@@ -213,7 +216,7 @@ test('a call that reads what it writes is repeated with its largest amounts, and
   assert.deepEqual(await repeatsOf(refusal), ['spend(@1, 30) 256', 'spend(@1, 5) 256', 'spend(@1, 2) 256']);
 });
 
-test('a large suite gives the same few pairs in any order, and only some of its rows are read', async () => {
+test('6,000 recorded calls give the same 80 pairs in either order, reading only a fraction of the snapshots', async () => {
   const calls = Array.from({ length: 6000 }, (_, index) => ({
     ...decide(`step${index % 60}`, `@${index}`, { offers: [`@${index},,A,open`] }),
     place: { path: 'test/steps_test.exs', line: index },
@@ -226,12 +229,13 @@ test('a large suite gives the same few pairs in any order, and only some of its 
   assert.deepEqual(await derive([...calls].reverse()), forwards);
 });
 
-test('ids are replaced in any term, and in source', () => {
+test('ids are substituted in encoded Erlang terms and in source text', () => {
   const substitution = new Map([
     ['700000001', '700000002'],
     ['ann', 'robert'],
   ]);
-  // As Elixir encodes [fn -> {id, name} end, %{"id" => "#{id}", topic: "room:#{id}", …}, &String.trim/1, ~c"ab", <<1::3>>, [id | :tail]].
+  // The external term format of [fn -> {id, name} end, %{"id" => "#{id}", topic: "room:#{id}", …}, &String.trim/1, ~c"ab", <<1::3>>, [id |
+  // :tail]].
   const [before, after] = [
     'g2wAAAAGcAAAAFcA54alaJyxLHqKwhhg4AkvXgAAAAAAAAACdwhFbGl4aXIuTWEAYgc8NStYdw1ub25vZGVAbm9ob3N0AAAAAAAAAAAAAAAAYim5JwFtAAAAA2FubnQAAAAFdwNiaWduCQAAAAAAAAAAAEB3BXNtYWxsYQd3BXRvcGljbQAAAA5yb29tOjcwMDAwMDAwMXcBbkY/+AAAAAAAAG0AAAACaWRtAAAACTcwMDAwMDAwMXF3DUVsaXhpci5TdHJpbmd3BHRyaW1hAWsAAmFiTQAAAAEDIGwAAAABYim5JwF3BHRhaWxq',
     'g2wAAAAGcAAAAFoA54alaJyxLHqKwhhg4AkvXgAAAAAAAAACdwhFbGl4aXIuTWEAYgc8NStYdw1ub25vZGVAbm9ob3N0AAAAAAAAAAAAAAAAYim5JwJtAAAABnJvYmVydHQAAAAFdwNiaWduCQAAAAAAAAAAAEB3BXNtYWxsYQd3BXRvcGljbQAAAA5yb29tOjcwMDAwMDAwMncBbkY/+AAAAAAAAG0AAAACaWRtAAAACTcwMDAwMDAwMnF3DUVsaXhpci5TdHJpbmd3BHRyaW1hAWsAAmFiTQAAAAEDIGwAAAABYim5JwJ3BHRhaWxq',
@@ -254,7 +258,7 @@ function run(order: Run['order'], a: Answer, b: Answer, rows: Rows, before = pag
 }
 const history = (...runs: readonly Run[]): History => ({ version: 1, startedAt: 0, nodeNames: [], keys: {}, ignore: [], runs });
 
-test('a pair is kept if its answers depend on the order, unless an edit only finds its row deleted', () => {
+test('a pair is kept if its results depend on the order, unless one call merely finds its row deleted', () => {
   const kept = (lateB: Answer, lateA: Answer, rows = pages('new')) =>
     dependsOnOrder(history(run('ab', ok, lateB, rows), run('ba', lateA, ok, rows)));
   assert.deepEqual([kept(ok, ok), kept(error('decided'), ok), kept(error('last'), error('last'), pages())], [false, true, true]);
@@ -277,7 +281,7 @@ function isReported(scenario: Scenario, known: History, actual: Run): boolean {
   return !isAccepted(scenario, verdict);
 }
 
-test('an exception is reported if it loses a request that any serial order serves', () => {
+test('an exception is reported only if it loses a request that succeeds in every serial order', () => {
   const one = pages('old', 'a');
   const reported = (answer: Answer, serial: Rows, second: Answer = ok, more = {}) => {
     const alone = (['', 'a', 'b'] as const).map((order) => run(order, ok, ok, order === '' ? pages('old') : one));
@@ -299,7 +303,7 @@ test('an exception is reported if it loses a request that any serial order serve
   for (const [why, isShown] of Object.entries(accepted)) assert.equal(isShown, false, why);
 });
 
-test('derived calls that both succeed are one request if the rows show no winner, or only who set a status', () => {
+test('two derived calls may both succeed if both orders leave the same rows, or differ only in who set a status', () => {
   const both = (scenario: Scenario, afterBa: Rows) =>
     isReported(
       scenario,

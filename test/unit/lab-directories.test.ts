@@ -1,4 +1,4 @@
-/** What earlier runs of the lab have left: temporary directories, locks and builds. */
+/** Tests the cleanup of temporary directories, locks and builds left by earlier lab runs. */
 import assert from 'node:assert/strict';
 import { lutimesSync, mkdirSync, readdirSync, readlinkSync, symlinkSync, utimesSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
@@ -8,7 +8,7 @@ import { fullDiskIn } from '../../lab/nodes/explain';
 import { removeUnusedBuilds } from '../../lab/nodes/unused';
 import { directory } from '../cli/netsplit';
 
-test('one from another host name is removed after a day, and that of a live run never', (t) => {
+test('a run directory from another host is removed after a day, and that of a live run is kept', (t) => {
   const parent = path.join(directory(t, {}), 'tmp');
   const live = path.basename(createRunDirectory(parent));
   const [old, recent] = ['netsplit-run-00000000-1-old', 'netsplit-run-00000000-1-recent'];
@@ -36,7 +36,7 @@ test('a lock is free if its process id now belongs to another process', (t) => {
   assert.equal(tryLock(reused), start !== undefined);
 });
 
-test('a run that waits names the holder and the lock', async (t) => {
+test('a run that waits for a lock reports the holder and the lock path', async (t) => {
   const lock = path.join(directory(t, { a: '' }), 'lock');
   tryLock(lock);
   const waiting = new AbortController();
@@ -44,7 +44,7 @@ test('a run that waits names the holder and the lock', async (t) => {
   await assert.rejects(work, { message: `process ${process.pid} holds ${lock}` });
 });
 
-test('a build is removed after 30 days without use, or with its project', (t) => {
+test('a cached build is removed after 30 days without use, or once its project is gone', (t) => {
   const root = directory(t, { 'mix.exs': '' });
   const home = (name: string) => path.join(root, 'builds', name);
   for (const [name, days] of Object.entries({ recent: 29, expired: 31, locked: 31, wanted: 31, orphan: 0 })) {
@@ -58,7 +58,7 @@ test('a build is removed after 30 days without use, or with its project', (t) =>
   assert.deepEqual(readdirSync(path.join(root, 'builds')).sort(), ['locked', 'recent', 'wanted']);
 });
 
-test('a compiler that fails on a full disk is not blamed', () => {
+test('a compile failure caused by a full disk is reported as a disk problem', () => {
   assert.match(fullDiskIn('** (File.Error) could not write to file "a.beam": no space left on device')?.message ?? '', /with free space/);
   assert.equal(fullDiskIn('** (CompileError) lib/a.ex:1: undefined function space/0'), undefined);
 });

@@ -13,7 +13,7 @@ const explored = (history: DrillHistory, functions = ['Shop.total/1']): DrillHis
 });
 const messagesOf = (history: DrillHistory) => judge(history).failures.map(({ message }) => message);
 
-test('a read must not stay true on two nodes, if it was true on only one', () => {
+test('an explored read that was true on one node and stays true on two is reported as split brain', () => {
   assert.deepEqual(messagesOf(withLeaders('a', 'ac')), [
     'Split brain after a partition heals: Election.leader? stays true on nodes a and c, but on only one node before the fault.',
   ]);
@@ -23,7 +23,7 @@ test('a read must not stay true on two nodes, if it was true on only one', () =>
   assert.deepEqual(messagesOf(withLeaders('', 'abc')), []);
 });
 
-test('two leaders that end with the partition fail nothing, but are named first, with their invariant', () => {
+test('two leaders only during a partition are not a failure, but lead the coverage notes with a proposed invariant', () => {
   const during = (text: string) => {
     const history = withLeaders('a', 'a', [{ role: 'read', text }]);
     const events = [...history.clusters[0]!.events];
@@ -39,7 +39,7 @@ test('two leaders that end with the partition fail nothing, but are named first,
   assert.equal(during('Ring.owner(key)').splitRead, undefined);
 });
 
-test('a read that changes without a fault follows the writes, and is no election', () => {
+test('a read that changes without a fault is not treated as leadership', () => {
   const history = withLeaders('a', 'ac');
   const events = [...history.clusters[0]!.events];
   const cut = events.findIndex(({ type }) => type === 'links');
@@ -48,17 +48,17 @@ test('a read that changes without a fault follows the writes, and is no election
   assert.deepEqual(messagesOf({ ...history, clusters: [{ repetition: 1, events }] }), []);
 });
 
-test('what a start stored on its own node may spread', () => {
+test('a read made true by a start call on the same node may become true on other nodes', () => {
   const calls: CallOutline[] = [
     { role: 'read', text: 'Rooms.has?(key)' },
     { role: 'start', text: 'Rooms.open(key)' },
   ];
-  // The start is made on node a.
+  // The start call runs on node a.
   assert.deepEqual(messagesOf(withLeaders('a', 'abc', calls)), []);
   assert.equal(messagesOf(withLeaders('b', 'abc', calls)).length, 1);
 });
 
-test('exploring that called nothing or wrote nothing says so first, and does not pass', () => {
+test('an exploration that called or wrote nothing says so first, and is not enough for a pass', () => {
   const base = historyOf(plain);
   const idle = { ...base, drill: { ...base.drill, expressions: {}, invariants: [] } };
   const verdictOf = (history: DrillHistory) => {
@@ -75,7 +75,7 @@ test('exploring that called nothing or wrote nothing says so first, and does not
   assert.match(verdictOf(explored(base)), /^passed: --explore called nothing/);
 });
 
-test('a crash names the made-up call before it', () => {
+test('a crash report names the preceding call that --explore generated', () => {
   const history = headlines.crash!.history();
   const events = history.clusters[0]!.events.flatMap((event) =>
     event.type === 'report' && event.report.kind === 'crash'
@@ -89,7 +89,7 @@ test('a crash names the made-up call before it', () => {
   assert.doesNotMatch(detailsOf(written), /made up/);
 });
 
-test('each dropped function is named, however many reasons there are', () => {
+test('coverage lists every function that --explore dropped, however many reasons there are', () => {
   const history = explored(historyOf(plain));
   const dropped = Array.from({ length: 12 }, (_, at) => ({ name: `Shop.send_${at}/1`, reason: `it tries to run mail_${at}` }));
   const { coverage } = judge({ ...history, explored: { ...history.explored!, dropped } });

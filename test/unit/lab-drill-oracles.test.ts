@@ -12,7 +12,7 @@ import { type Cluster, type Design, designs, historyOf, listsEveryNode, type Pla
 
 const plain: Design = { nodes: 3, scenarios: ['kill'], registry: 'global', delay: 1, data: 'none', dice: [5] };
 
-/** A node that stays up and runs no singleton. */
+/** Returns a running node that hosts no singleton, or else the last running node. */
 const other = ({ up, owners }: Cluster) => [...up].reverse().find((node) => !owners.includes(node) && node !== up[0]) ?? up.at(-1) ?? '';
 const onOther = (change: (look: Look, label: string, cluster: Cluster) => Partial<Look>): Plant => ({
   distort: (look, label, cluster) => (label === other(cluster) ? { ...look, ...change(look, label, cluster) } : look),
@@ -30,7 +30,7 @@ const crash = (cluster: Cluster, node: string) =>
 const leader = (label: string): Holder => ({ registry: 'role', name: 'leader', pid: label });
 const billingLost: Plant = { distort: (look) => without(look, 'Billing') };
 
-/** What is planted, the rule and the module that must be reported, and what the design must have for it. */
+/** Each row: title, expected rule, expected module, the fault to inject, and any design settings that the fault needs. */
 const faults: readonly (readonly [string, string, string, Plant, Partial<Design>?])[] = [
   ['a name without a holder', 'process-lost', 'Billing', billingLost],
   ['a lost name and the singleton below it', 'process-lost', 'Billing', { distort: (look) => without(look, 'Billing', 'Clock') }],
@@ -184,14 +184,14 @@ for (const [seed, [name, rule, module, plant, needs]] of faults.entries()) {
 }
 
 test('each rule of a drill has a planted fault', () => {
-  // The faults of these two need real nodes, and are planted in test/lab/drill-from-tests.test.ts.
+  // These two rules need real nodes, so test/lab/drill-from-tests.test.ts covers them.
   const ofTests = ['drill-state-on-one-node', 'drill-state-lost-at-deploy'];
   const ids = labRules.flatMap(({ id }) => (id.startsWith('drill-') && !ofTests.includes(id) ? [id] : []));
   const withCalls = (['state-reset', 'change-unheard'] as const).flatMap((kind) => judge(headlines[kind]!.history()).failures);
   assert.deepEqual([...new Set([...faults.map(([, rule]) => `drill-${rule}`), ...withCalls.map(({ rule }) => rule)])].sort(), ids);
 });
 
-test('a node that stays outside a :ra cluster fails the scenario, unless a sound cluster has such a node too', () => {
+test('a node that never joins a :ra cluster fails the scenario, unless the reference cluster also has a non-member', () => {
   const messages = (soundMembers: readonly string[]) => {
     const history = historyOf(plain);
     const formed = (scenario: 'boot' | 'meet', members: readonly string[], settled: boolean) => {
@@ -225,7 +225,7 @@ test('a node that stays outside a :ra cluster fails the scenario, unless a sound
   assert.deepEqual(messages(['a', 'b']), []);
 });
 
-test('an intermittent failure is counted, and damages only its cluster', () => {
+test('an intermittent failure is counted per repetition, and marks only its own cluster as damaged', () => {
   const history = historyOf(plain, [{}, billingLost, {}]);
   const { failures, scenarios } = judge(history);
   assert.deepEqual(
@@ -259,7 +259,7 @@ const withLooks = (history: DrillHistory, change: (look: Look, label: string) =>
       : event,
   );
 
-test('nine lost games are one finding, however long their names are', () => {
+test('nine lost processes of one module are one finding, however long their names are', () => {
   const history = historyOf({ ...plain, registry: 'horde' }, [{ distort: (look) => without(look, 'Game') }]);
   const nine = (holder: Holder) => [...'123456789'].map((id) => ({ ...holder, name: `{:game, "${id.repeat(200)}"}` }));
   const { failures } = judge(
@@ -277,7 +277,7 @@ test('nine lost games are one finding, however long their names are', () => {
 test('a process that outlives its name is not reported as a missing takeover', () => {
   const unregistered: Plant = { distort: (look) => ({ ...look, names: without(look, 'Billing').names }) };
   const cut = historyOf({ ...plain, registry: 'horde', scenarios: ['cut'] }, [unregistered]);
-  // A freeze also ends with links that open.
+  // A freeze also ends with its links reopening, so the cut's events can be reused.
   const freeze = edited(cut, (event) => ('scenario' in event && event.scenario === 'cut' ? { ...event, scenario: 'freeze' } : event));
   const messages = [cut, { ...freeze, drill: { ...cut.drill, scenarios: ['freeze' as const] } }].map(
     (history) => judge(history).failures[0]?.message,
@@ -288,7 +288,7 @@ test('a process that outlives its name is not reported as a missing takeover', (
   ]);
 });
 
-test("a call to a library's server is blocked, unless it also waits on one node that has settled", () => {
+test("a stuck call to a library's server is a deadlock, unless it also stays stuck in the single-node control run", () => {
   const blocked = (look: Look, label: string): Look => ({
     ...look,
     processes: {
@@ -321,14 +321,14 @@ test('two holders during a cut are a note, and a failure only with unique_name',
   );
 });
 
-test('with nothing to watch, a drill has only survived', () => {
+test('a drill with nothing to watch has the status `survived`', () => {
   const history = withLooks(historyOf(plain), (look) => ({ ...look, names: [], views: [], processes: {} }));
   const { status, coverage } = judge({ ...history, drill: { ...history.drill, invariants: [], expressions: {} } });
   assert.equal(status, 'survived');
   assert.match(coverage.join('\n'), /Not watched: no cluster-wide name.*\nNot watched: state and writes/);
 });
 
-test('what could not be checked is inconclusive, and says why', () => {
+test('a scenario that could not be checked is inconclusive, with a reason', () => {
   const reasonOf = (history: DrillHistory) => {
     const { status, scenarios, failures } = judge(history);
     assert.deepEqual([status, failures], ['inconclusive', []]);
@@ -350,7 +350,7 @@ test('what could not be checked is inconclusive, and says why', () => {
   assert.equal(reasonOf({ ...edited(lost, (event) => (event.at > killedAt + 2000 ? [] : event)), stopped }), 'Interrupted.');
 });
 
-test('the state of a growing timeline is that of a replay', () => {
+test('stateOf matches a full replay for timeline prefixes of any length', () => {
   const [{ events } = { events: [] }] = historyOf({ ...plain, data: 'writes' }).clusters;
   for (const length of [5, 20, events.length, 9]) {
     const timeline = { repetition: 1, events: events.slice(0, length) };
@@ -358,7 +358,7 @@ test('the state of a growing timeline is that of a replay', () => {
   }
 });
 
-test('writes that no read covered after the last fault are not checked', () => {
+test('writes not read back after the last fault are counted as unchecked', () => {
   const design: Design = { ...plain, data: 'writes' };
   const history = historyOf(design);
   assert.equal(judge(history).watched.writes?.unchecked, 0);
@@ -379,7 +379,7 @@ test('writes that no read covered after the last fault are not checked', () => {
   assert.match(coverage.join('\n'), /Of the \d+ checked: 0 lost, 0 duplicated\.\nNot checked: 1 acknowledged write,/);
 });
 
-test('only a failure that outlasted the wait says how long that was', () => {
+test('the settle time is mentioned only for failures that outlasted it', () => {
   const lastDetail = (plant: Plant) => judge(historyOf(plain, [plant])).failures[0]?.details.at(-1) ?? '';
   for (const plant of [billingLost, onOther(({ views }) => ({ views: views.filter(({ kind }) => kind !== 'pg') }))])
     assert.match(lastDetail(plant), /^The drill waited [\d.]+ s for recovery\. Use --settle/);
@@ -415,7 +415,7 @@ test("a call that is stuck on a library's server is reported at the call, and ot
   assert.deepEqual(failuresOf(tracker, String), []);
 });
 
-test('one clean boot-together suggests --repeat', () => {
+test('a single passing boot-together run advises --repeat', () => {
   const advises = (history: DrillHistory) => judge(history).coverage.some((line) => /intermittent.+--repeat/.test(line));
   const together = (plants: readonly Plant[]): DrillHistory => {
     const history = edited(historyOf(plain, plants), (event) =>
@@ -438,7 +438,7 @@ test('a long boot error keeps its cause', () => {
   assert.deepEqual(judge(historyOf(plain, [plant])).failures[0]?.details, [`node f: … ${cause}`]);
 });
 
-test('the first line of a module that is no server is not blamed for a name', () => {
+test('a lost name is reported at the :global call if its process is located only at line 1 of a file', () => {
   const history = withLooks(historyOf(plain, [billingLost]), (look) => ({
     ...look,
     processes: Object.fromEntries(

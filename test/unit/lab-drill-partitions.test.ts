@@ -1,4 +1,4 @@
-/** How a cut is judged: the window until the holder notices, the larger side's availability, and runs that saw too little. */
+/** Tests how a cut is judged: the window before the leader notices it, the larger side's availability, and runs with too few samples. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { judge } from '../../lab/drill/judge';
@@ -12,8 +12,8 @@ const sides = [['a'], ['b', 'c']];
 const place = { path: 'lib/election.ex', line: 3 };
 
 /**
- * A cut of node a, with a look for each word of `window`, and of `noticed` once a has noticed. A word lists the leaders; a capital is a
- * node whose invariant was late. `writers` are the nodes that accept writes.
+ * Builds the history of a cut that isolates node a. Each word of `window` (before a notices the cut) and `noticed` (after) is one look and
+ * lists the leaders; a capital letter is a node whose invariant timed out. `writers` lists the nodes that accept writes.
  */
 function cutWith(window: string, noticed: string, tick: { tickMs?: number } = { tickMs: 60_000 }, writers?: string): DrillHistory {
   let at = 0;
@@ -63,7 +63,7 @@ function verdictOf(history: DrillHistory): string {
   return [status, ...failures.flatMap(({ message, details }) => [message, ...details]), ...remarks].join(' ');
 }
 
-test('a finding names the window only if the overlap ends when the holder notices', () => {
+test('two leaders are blamed on the detection window only if the overlap ends when the old leader notices the cut', () => {
   for (const window of ['ab ab ab', 'ab Ab ab'])
     assert.match(verdictOf(cutWith(window, 'ab b b')), /^failed .*until node a notices.*window.*up to 30 s.*lease.*fencing token/);
   const otherCauses = [
@@ -76,7 +76,7 @@ test('a finding names the window only if the overlap ends when the holder notice
   for (const [window, noticed] of otherCauses) assert.match(verdictOf(cutWith(window, noticed)), /^failed (?!.*window)/);
 });
 
-test('a pass says what the larger side could not do', () => {
+test('a passing cut notes if the larger side had no leader or refused writes', () => {
   assert.equal(verdictOf(cutWith('ab b b', 'b b', undefined, 'b')), 'passed');
   for (const leader of ['-', 'a']) assert.match(verdictOf(cutWith('a a a', leader)), /^passed The larger side had no leader/);
   const refusing = cutWith('b b b', 'b b', undefined, 'a');
@@ -94,12 +94,12 @@ test('a cut with too few samples is inconclusive', () => {
   assert.match(verdictOf(cutWith('abc a a', 'a a')), /^inconclusive .*node a never stepped down/);
 });
 
-test('a pass mentions a window that is too short to report, or in which the holder is blocked', () => {
+test('a passing cut notes an overlap too short to report, or a leader that could not be checked', () => {
   assert.match(verdictOf(cutWith('ab', 'b b', { tickMs: 1000 })), /^passed .*too short to report/);
   assert.match(verdictOf(cutWith('Ab Ab Ab', 'b b')), /^passed .*not checked on node a/);
 });
 
-test('the history of an earlier release gets no new verdict or note', () => {
+test('a history from an earlier release, without a tick time, gets no new verdict or note', () => {
   for (const window of ['abc a a', 'ab Ab ab']) assert.equal(verdictOf(cutWith(window, 'a a', {})), 'passed');
 });
 

@@ -1,4 +1,4 @@
-/** Which processes a drill watches for a return to their first state. */
+/** Tests which processes a drill watches for a reset to their initial state. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import type { DrillEvent, Look } from '../../lab/history/drill';
@@ -6,7 +6,7 @@ import { namesWithState } from '../../lab/oracles/drill/reset';
 import { headlines } from '../support/drill-headlines';
 import { processOf } from '../support/drill-model';
 
-/** Each life is one process, with the totals that the looks saw. */
+/** Each argument is one incarnation of the process: the values of its `total` field in successive looks. */
 function isWatched(...lives: (readonly number[])[]): boolean {
   const lookAt = (pid: string, total: number): Look => ({
     ...{ peers: [], views: [], broken: [], unread: [] },
@@ -22,12 +22,12 @@ function isWatched(...lives: (readonly number[])[]): boolean {
   return namesWithState({ ...headlines['state-reset']!.history(), clusters: [{ repetition: 1, events }] }).includes('Billing');
 }
 
-test('a counter is watched, also if no look saw its first value', () => {
+test('a counter is watched for resets, even if no look saw its initial value', () => {
   assert.equal(isWatched([1, 2, 3], [1, 2]), true);
   assert.equal(isWatched([2, 3], [1, 2, 3], [1, 2]), true);
 });
 
-test('a field that returns to its first value by itself is not watched, also after it was restored', () => {
+test('a field that returns to its initial value without a restart is not watched for resets', () => {
   assert.equal(isWatched([1, 2, 1]), false);
   assert.equal(isWatched([1, 2], [2, 3, 1]), false);
 });

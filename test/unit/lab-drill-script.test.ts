@@ -107,13 +107,13 @@ test('a crash that a script provokes before any fault is a note', () => {
     assert.equal(verdictOf(steps), 'failed drill-process-crashes');
 });
 
-test('a pass says if a majority ends without a leader', () => {
+test('a passing script notes if a majority ends without a leader', () => {
   assert.match(verdictOf([ledBy('a'), kill, ledBy('none')], leader), /^passed No node held "leader"/);
   assert.equal(verdictOf([ledBy('a'), kill, ledBy('b')], leader), 'passed');
   assert.equal(verdictOf([ledBy('a'), kill, { ...kill, node: 'b' }, ledBy('none')], leader), 'passed');
 });
 
-test('an invariant that never answers during a scripted cut gives no plain pass', () => {
+test('an invariant that never answers during a scripted cut is noted, or makes the run inconclusive', () => {
   const late = look((node) => (node === 'a' ? { unread: ['the invariant "leader": no answer'] } : {}));
   const during = (state: 'silent' | 'closed') =>
     verdictOf([ledBy('a'), { at, type: 'links', state, sides: [['a'], ['b', 'c']], tickMs: 60_000 }, late, late], leader);
@@ -129,6 +129,6 @@ test('repeated calls share a row until the answer changes or a step comes betwee
   );
 });
 
-test('the picture dates an answer, since its bar outlasts the call', () => {
+test("the picture labels a call's result with its time, since the bar outlasts the call", () => {
   assert.equal(answerChanges([{ ...call('f()'), at: 7500 }])[0]?.value?.label, 'at 7.5 s, f() returns :ok');
 });

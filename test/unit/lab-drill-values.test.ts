@@ -15,7 +15,7 @@ const empty: Look = { peers: [], names: [], views: [], processes: {}, broken: []
 const names = new Map([...'ab'].map((label) => [label, `${label}@127.0.0.1`]));
 const shared = Array.from({ length: 5000 }, (_, index) => `"shared-${index}"`);
 
-/** Like the agent, it sends no elements of a known value. */
+/** Compares one observed list per node. Like the agent, omits the elements of a value whose digest is already known. */
 function compared(comparison: Comparison, ...lists: readonly (readonly string[])[]): readonly ObservedValue[] {
   const looks = lists.map((elements) => {
     const digest = elements.join();
@@ -27,7 +27,7 @@ function compared(comparison: Comparison, ...lists: readonly (readonly string[])
   return comparison.compare(looks).map((look) => look?.observed as ObservedValue);
 }
 
-/** The details of the failure when nodes b and c observe these after a is killed. */
+/** Returns the failure details when nodes b and c observe `lists` after a is killed. `before` is the value before the kill. */
 function detailsOf(before: readonly string[] | undefined, ...lists: readonly (readonly string[])[]): readonly string[] {
   const comparison = new Comparison(names, new Secrets().hide);
   if (before) comparison.expected = compared(comparison, before)[0]?.digest;
@@ -53,7 +53,7 @@ test('long values are shown as the elements that differ', () => {
   ]);
 });
 
-test('a value names a node only by its whole name', () => {
+test('an observed value mentions a node only if it contains the exact node name', () => {
   const [value] = compared(new Comparison(names, String), [
     ':"data@127.0.0.1"',
     ':"rem-1-a@127.0.0.1"',

@@ -1,4 +1,4 @@
-/** Where a drill draws its lines: what is the user's own, an outage, a dead node, a name too brief to judge, and the cause of an exit. */
+/** Tests borderline drill verdicts: the user's code versus libraries, outages, dead nodes, short-lived names, and the cause of an exit. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { judge } from '../../lab/drill/judge';
@@ -13,7 +13,7 @@ const summaryOf = (history: DrillHistory) => {
   return [...failures.map(({ severity, message }) => `${severity}: ${message}`), ...scenarios.flatMap(({ notes }) => notes)].join('\n');
 };
 
-test("only the user's own names and groups make a pass", () => {
+test("a drill passes only if it watched the user's own names or groups, and otherwise only survives", () => {
   const resultOf = (process: Process, what: 'name' | View['kind'], landmarks = {}) => {
     const only = (look: Look, label: string): Look => ({
       ...look,
@@ -48,7 +48,7 @@ const exit = '(exit) exited in: GenServer.call({Store, :"a@127.0.0.1"}, {:add, 7
 const writing = (scenario: 'rolling' | 'kill', act: (cluster: Cluster) => void) =>
   historyOf({ ...plain, scenarios: [scenario], data: 'writes' }, [{ act }]);
 
-test('writes must succeed during a deploy, but for a brief handover', () => {
+test('writes must succeed during a deploy, except during a brief handover', () => {
   const failing = (ms: number, answer: string, nodes?: string[]) => writing('rolling', (cluster) => cluster.failWrites(ms, answer, nodes));
   const [failure] = judge(failing(3000, exit)).failures;
   assert.equal(failure?.message, 'Calls fail during a deploy: add(i) fails on healthy nodes b and c while node a stops gracefully.');
@@ -60,7 +60,7 @@ test('writes must succeed during a deploy, but for a brief handover', () => {
   assert.equal(summaryOf(writing('kill', (cluster) => cluster.failWrites(3000, exit))), '', 'a fault that is no deploy');
 });
 
-test('a handover may take longer where looks are slow', () => {
+test('the allowed handover time grows when looks are slow', () => {
   const slow = writing('rolling', (cluster) => {
     const since = cluster.at;
     cluster.failWrites(800, exit);
@@ -70,7 +70,7 @@ test('a handover may take longer where looks are slow', () => {
   assert.match(summaryOf(slow), /^30 calls .* failed briefly/);
 });
 
-test('an error that also occurs without a fault is no outage, unless a single node accepts no write at all', () => {
+test('an error that also occurs without a fault is not an outage, unless the control node accepts no write at all', () => {
   const history = writing('rolling', (cluster) => cluster.failWrites(3000, '{:error, {:full, 12, "b"}}'));
   const withControl = (keep: (event: DrillEvent) => boolean): DrillHistory => {
     const at = history.control.events.at(-1)?.at ?? 0;
@@ -100,7 +100,7 @@ test('after recovery, writes must succeed within the time to settle', () => {
   assert.match(summaryOf(failing(9000, '{:error, :held}', true)), /^warning: Calls keep failing when node a restarts/);
 });
 
-test('a value may name a dead node if the application knows, or if it is about the past', () => {
+test('an observed value may name a dead node if it marks it as down, or is a log, setup data or configuration', () => {
   const design: Design = { ...plain, data: 'state' };
   const naming = (nodes: (cluster: Cluster) => ObservedValue['nodes']): Plant => ({
     throughout: (look, _, cluster) => (look.observed ? { ...look, observed: { ...look.observed, nodes: nodes(cluster) ?? {} } } : look),
@@ -123,7 +123,7 @@ test('a value may name a dead node if the application knows, or if it is about t
   assert.match(summaryOf({ ...stale, control: { repetition: 1, events: configured } }), /^The observed .* configuration/);
 });
 
-test('`eventually` may be false for a while, but not for good', () => {
+test('an `eventually` invariant may be false temporarily, but fails if it stays false', () => {
   const unmet = (isUnmet: (label: string, cluster: Cluster) => boolean, answer = 'false') => {
     const history = historyOf(plain, [
       { throughout: (look, label, cluster) => ({ ...look, unmet: isUnmet(label, cluster) ? [{ name: 'drained', answer }] : [] }) },
@@ -147,7 +147,7 @@ test('`eventually` may be false for a while, but not for good', () => {
 
 test('names that come and go between two looks are not judged', () => {
   for (const nameOf of [(at: number) => `{:upload, ${at}}`, () => ':lock']) {
-    // Each node has a new one at each look, and has not heard of the others'. No exit is reported.
+    // At each look, every node has a new registration that the other nodes have not seen. No exit is reported.
     const throughout = (look: Look, label: string, { at }: Cluster): Look => ({
       ...look,
       names: [...look.names, { registry: 'global', name: nameOf(at + label.charCodeAt(0)), pid: `${label}/${at}` }],
@@ -160,7 +160,7 @@ test('names that come and go between two looks are not judged', () => {
   }
 });
 
-test('a name that a slow node sees before its own node does is not judged', () => {
+test("a name that another node lists before its owner's node does is not judged", () => {
   const throughout = (look: Look, label: string, { at }: Cluster): Look => ({
     ...look,
     ...(label === 'c' && { names: [...look.names, { registry: 'global', name: `{:upload, ${at}}`, pid: `b/${at}` }] }),
@@ -209,7 +209,7 @@ test('an exit points at the first crash, not at the failed restart, and prints i
   assert.ok(lines.includes('an unnamed supervisor shuts down after too many restarts of Inner'));
 });
 
-test("only an expression that reaches the user's code makes a pass", () => {
+test("a drill's expressions count towards a pass only if they reach the user's code", () => {
   const history = historyOf({ ...plain, data: 'state' }, [{ throughout: (look) => ({ ...look, names: [], views: [], processes: {} }) }]);
   const control = { repetition: 1, events: history.control.events.filter(({ type }) => type === 'report') };
   const resultOf = (drill: Partial<DrillHistory['drill']>) =>
@@ -249,7 +249,7 @@ test('a write that only a stopped node had is lost only if its restart does not 
   ]);
 });
 
-test('an invariant that fails weakens a pass, and one that is slow does not', () => {
+test('an invariant that returns an invalid value is a coverage gap, but a slow one is not', () => {
   const gapsWith = (why: string) => {
     const history = historyOf(plain);
     const unread = JSON.stringify([`the invariant "${history.drill.invariants[0]?.name}": ${why}`]);

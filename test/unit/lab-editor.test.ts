@@ -1,4 +1,4 @@
-/** What the language server knows of race files and drill files: the one that it drafts for a finding, and what one declares. */
+/** Tests how the language server drafts race and drill files for a finding, and lists the races and drills in a file. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { resultFor } from '../../client/src/lab/later-run';
@@ -19,7 +19,7 @@ const extract = await createExtractor();
 const read = (text: string) => racesIn(extract('test/netsplit/a.race.exs', text));
 const ruleOf = (id: string) => rules.find((rule) => rule.id === id) ?? assert.fail(id);
 
-/** The finding is at `write(`. */
+/** Drafts a race file for a finding of rule `id` located at `write(` in `body`. */
 function draft(id: string, body: string) {
   const text = `defmodule MyApp.Shop do\n${body}\nend\n`;
   const start = text.indexOf('write(');
@@ -33,7 +33,7 @@ const code = (id: string, body: string) =>
     .filter((line) => /^[^#]/.test(line))
     .slice(2, -2);
 
-test('literals are passed, defaults are left out, a struct is loaded inside the call, and the rest are placeholders', () => {
+test('a race draft passes literals, omits default arguments, loads structs inside the call, and uses placeholders for the rest', () => {
   const body = 'alias MyApp.Item\ndef buy(%Item{} = item, {:card, 1}, _count, %{"id" => id}, opts \\\\ []), do: write(item)';
   assert.equal(draft('repo-read-modify-write', body)?.name, 'my_app_shop_buy.race.exs');
   assert.deepEqual(code('repo-read-modify-write', body), [
@@ -49,13 +49,13 @@ test('literals are passed, defaults are left out, a struct is loaded inside the 
   ]);
 });
 
-test('a private function is reached through its public caller, and its named table is observed on one node', () => {
+test('a race draft calls a private function through its public caller, and observes node-local state on one node', () => {
   const body = '@table :hits\ndef hit!, do: loop()\ndefp loop, do: bump()\ndefp bump, do: (loop(); :ets.insert(@table, write(1)))';
   assert.deepEqual(code('ets-read-modify-write', body), ['a MyApp.Shop.hit!()', 'observe Enum.sort(:ets.tab2list(:hits))', 'nodes 1']);
   assert.equal(code('kv-get-then-put', 'def hit(ref), do: :atomics.put(ref, 1, write(1))')?.at(-1), 'nodes 1');
 });
 
-test('a callback is not called directly, and a race with a reader asks for it', () => {
+test('a race draft uses placeholders for a GenServer callback and for the reading call', () => {
   assert.deepEqual(code('told-before-commit', 'use GenServer\ndef handle_call(:go, _from, state), do: write(state)'), [
     'a raise("TODO: the call that makes MyApp.Shop.handle_call/3 run")',
     'b raise("TODO: the call that reads this state")',
@@ -105,7 +105,7 @@ race("two", do: a(helper(2)))
 
 const readDrills = (text: string) => drillsIn(extract('test/netsplit/a.drill.exs', text));
 
-/** The finding is `found`, or else the start of the body. */
+/** Drafts a drill file for a finding located at the text `found`, by default the start of `body`. */
 function drillDraft(id: string, body: string, found = body.slice(0, 3)) {
   const text = `defmodule MyApp.Boss do\n${body}\nend\n`;
   const start = text.indexOf(found, text.indexOf('\n'));
@@ -119,7 +119,7 @@ const drillCode = (...args: Parameters<typeof drillDraft>) =>
 
 const unknownLeader = 'at_most_one "leader", raise("TODO: a call that returns true only on the leader")';
 
-test('an election is drilled on five nodes in a 3 | 2 split, with the function of the module that tells the leader', () => {
+test("an election drill draft uses five nodes split 3 | 2, and the module's own leader predicate", () => {
   assert.equal(drillDraft('election-without-quorum', 'def leader?, do: ask()')?.name, 'my_app_boss.drill.exs');
   assert.deepEqual(drillCode('election-without-quorum', 'def leader?, do: ask()'), [
     'nodes 5',
@@ -136,14 +136,14 @@ test('an election is drilled on five nodes in a 3 | 2 split, with the function o
     assert.equal(drillCode('election-without-quorum', body)?.at(-1), `at_most_one "leader", MyApp.Boss.${call}`);
 });
 
-test('a function that is private, needs an argument or is true on followers too leaves a placeholder', () => {
+test('a drill draft uses a placeholder if the leader predicate is private, needs an argument or is true on followers too', () => {
   for (const head of ['defp leader?', 'def leader?(state)', 'def has_leader?', 'def leader_dead?', 'def leader', 'def quorum?']) {
     assert.equal(drillCode('election-without-quorum', `${head}, do: ask()`)?.at(-1), unknownLeader, head);
     assert.match(drillDraft('election-without-quorum', `${head}, do: ask()`)?.text ?? '', /Replace each TODO/);
   }
 });
 
-test('a function that returns the reported choice of a node tells the leader, whatever its name', () => {
+test('a function that returns the flagged node choice is used as the leader predicate, whatever its name', () => {
   const first = 'Enum.min([node() | Node.list()])';
   const invariant = (body: string, found: string) => drillCode('election-by-node-order', body, found)?.at(-1);
   assert.equal(invariant(`def boss do\n${first}\nend`, first), 'at_most_one "leader", MyApp.Boss.boss() == node()');
@@ -151,7 +151,7 @@ test('a function that returns the reported choice of a node tells the leader, wh
   assert.equal(invariant(`def boss, do: {:ok, ${first}}`, first), unknownLeader);
 });
 
-test('a quorum is drilled on as many nodes as show its fault, or as the module states', () => {
+test("a quorum drill draft uses the node count that exposes the bug, or the module's @cluster_size", () => {
   const shape = (id: string, body = '') => drillCode(id, `${body}\ndef leader?, do: ask()`, 'ask')?.slice(0, -1);
   assert.deepEqual(shape('quorum-half-is-not-majority'), ['nodes 4', 'split [2, 2]', 'scenarios [:cut]']);
   assert.deepEqual(shape('election-without-quorum', '@cluster_size 3'), ['nodes 3', 'split [2, 1]', 'scenarios [:cut]']);
@@ -161,7 +161,7 @@ test('a quorum is drilled on as many nodes as show its fault, or as the module s
   assert.equal(drillDraft('clock-wall-lease', 'def valid?(lease), do: lease'), undefined);
 });
 
-test('a constant name is unique, and a name that is made at run time needs a setup', () => {
+test('a drill draft has `unique_name` for a constant name, and a setup placeholder for a computed one', () => {
   const start = (name: string) => `@name :billing\ndef start_link(id), do: GenServer.start_link(__MODULE__, id, name: ${name})`;
   for (const [name, unique] of [
     ['{:global, __MODULE__}', 'MyApp.Boss'],
@@ -201,7 +201,7 @@ test('the examples of each rule give a drill file that parses and has one drill,
   assert.equal(drillDraft('rpc-infinite-timeout', 'def leader?, do: ask()'), undefined);
 });
 
-test('a file lists only its own kind', () => {
+test('racesIn lists only races, and drillsIn only drills', () => {
   const text = 'version 1\nrace "one", do: a(1)\n# drill "comment" do\ndrill "two" do\n  nodes 5\nend\n';
   assert.deepEqual(readDrills(text), { drills: [{ name: 'two', line: 3, endLine: 5 }], isBroken: false });
   assert.deepEqual(read(text).races, [{ name: 'one', line: 1, endLine: 1 }]);
@@ -219,7 +219,7 @@ test('the confirmation and the setting name the Mix environment that a drill use
   assert.ok(declaredSettings['netsplit.drill.env']?.markdownDescription?.includes(`\`MIX_ENV\` is \`${drillMixEnv}\``));
 });
 
-test('an open page follows its item, or the worst scenario of its name once a fix has replaced that item', () => {
+test('an open result page shows its own item, or the worst result with the same name once that item is gone', () => {
   const ran = (item: string, name: string, status: 'passed' | 'skipped' | 'failed') => ({
     item,
     result: { id: item, name, status, failures: [] },

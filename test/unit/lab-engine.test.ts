@@ -1,4 +1,4 @@
-/** What a drill decides before it boots a node: its size, its chains, and how many clusters run at once. */
+/** Tests drill planning: the cluster size, the chains of scenarios that share a cluster, and how many clusters run at once. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { capacityOf } from '../../lab/drill/capacity';
@@ -14,14 +14,14 @@ test('the default split cuts off the largest minority', () => {
   assert.deepEqual([sizeOf({}, 0).nodes, sizeOf({}, 4).nodes, sizeOf({ split: [2, 2, 1] }, 0).nodes], [3, 4, 5]);
 });
 
-test('a size that cannot run is refused, with the place of its drill', () => {
+test("an invalid node count or split is rejected, with the drill's location", () => {
   const place = { path: 'test/netsplit/a.drill.exs', line: 3 };
   assert.throws(() => sizeOf({ place, nodes: 3, split: [2, 2] }, 0), /a\.drill\.exs:3: the split 2,2 adds up to 4 nodes/);
   assert.throws(() => sizeOf({ split: [5, 5] }, 0), /2 to 9 nodes, not 10/);
   assert.throws(() => sizeOf({ split: [3] }, 0), /two or more sides/);
 });
 
-test('a flag for the size or the split replaces what no longer fits in the file', () => {
+test('--nodes or --split overrides a conflicting split or node count in the drill file', () => {
   const file = { nodes: 5, split: [4, 1] };
   assert.deepEqual(withOverrides(file, { nodes: 3 }), { nodes: 3 });
   assert.deepEqual(withOverrides(file, { split: [2, 1] }), { split: [2, 1] });

@@ -1,4 +1,4 @@
-/** What an error of the lab shows of a program's output. */
+/** Tests which part of a program's output a lab error shows. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { excerpt } from '../../lab/error';
@@ -6,7 +6,7 @@ import { AgentError } from '../../lab/nodes/vm';
 
 const lines = (text: string, count: number) => Array.from({ length: count }, (_, index) => `${text} ${index}`);
 
-test('a long exception keeps its place, and other output only its end', () => {
+test('an output excerpt keeps a long exception whole, and only the tail of other output', () => {
   const exception = ['** (KeyError) key :url not found', 'lib/shop/feed.ex:7: Shop.Feed.init/1', ...lines('frame', 60)];
   const shown = (all: readonly string[]) => excerpt(all.join('\n')).trim().split(/\n */);
   assert.deepEqual(shown([...lines('log', 50), ...exception]), exception);

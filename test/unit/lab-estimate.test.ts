@@ -1,4 +1,4 @@
-/** The time left of a drill and of a race, on runs that are played with made-up times. */
+/** Tests the remaining-time estimates of drills and races, on simulated runs. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { noteTime, type Timetable, timeLeft, timetableOf } from '../../lab/drill/estimate';
@@ -9,7 +9,7 @@ import { timeLeft as raceTimeLeft } from '../../lab/race/estimate';
 const three = { nodes: 3, repeat: 1 };
 const atStart = (...drills: Timetable[]) => timeLeft(drills, 0, 0);
 
-/** Runs the chains as the runner does. Returns the estimate as a share of the true time left, each time that a scenario has ended. */
+/** Simulates running the chains. Returns estimated divided by actual time left at each scenario end in the first 80% of the run. */
 function play(drill: Timetable, durationOf: (name: ScenarioName, usualMs: number) => number): readonly number[] {
   const free = Array.from({ length: drill.clusters }, () => 0);
   const events = drill.chains.flatMap((chain) => {
@@ -29,7 +29,7 @@ function play(drill: Timetable, durationOf: (name: ScenarioName, usualMs: number
     });
 }
 
-test('the time left of a drill follows its pace, slow or quick, on one cluster or several', () => {
+test("a drill's time estimate adapts to its actual pace, on one cluster or several", () => {
   for (const clusters of [1, 2, 3])
     for (const slowness of [0.7, 1, 5]) {
       const shares = play(timetableOf(three, defaultChains, clusters), (_, usualMs) => usualMs * slowness);
@@ -42,14 +42,14 @@ test('a repetition is expected to take as long as the one before', () => {
   assert.deepEqual(new Set(shares.slice(1)), new Set([1]));
 });
 
-test('a chain is not divided among clusters, drills follow each other, and more nodes take longer', () => {
+test('the time estimate does not split a chain across clusters, adds up drills, and grows with the node count', () => {
   const chain = (clusters: number, nodes = 3) => timetableOf({ nodes, repeat: 1 }, [['cut', 'rolling']], clusters);
   assert.equal(atStart(chain(3)), atStart(chain(1)));
   assert.equal(atStart(chain(3), chain(3)), 2 * atStart(chain(1)));
   assert.ok(atStart(chain(1, 9)) > 2 * atStart(chain(1)));
 });
 
-test('it counts down within a scenario, and rises while that is overdue', () => {
+test('the time estimate counts down within a scenario, and rises once the scenario is overdue', () => {
   const drill = timetableOf(three, [['cut', 'kill']], 1);
   const whole = atStart(drill);
   noteTime(drill, 'cut', 'began', 0);
@@ -58,17 +58,17 @@ test('it counts down within a scenario, and rises while that is overdue', () => 
   assert.ok(timeLeft([drill], 0, 4 * whole) > whole);
 });
 
-test('neither a scenario that was skipped nor a drill that was given up changes the pace', () => {
+test('skipped scenarios and abandoned drills do not affect the estimated pace', () => {
   const [first, second] = [timetableOf(three, [['replace', 'cut', 'kill']], 1), timetableOf(three, [['cut']], 1)];
   for (const what of ['began', 'ended'] as const) noteTime(first, 'replace', what, 0);
   noteTime(first, 'cut', 'began', 0);
   assert.equal(timeLeft([first, second], 1, 500_000), atStart(second));
 });
 
-test('the time left of races follows the schedules in the queue and the latest scenarios', () => {
+test("a race's time estimate is based on queued schedules and recent scenario durations", () => {
   const pace = { durations: [], elapsedMs: 0, runs: 0, queued: 0, waiting: 0 };
   assert.equal(raceTimeLeft({ ...pace, elapsedMs: 1000, runs: 10, queued: 30, waiting: 2 }), 3000 + 2 * 4000);
-  // Its serial orders run, so it has no queue yet.
+  // The current scenario is still running its serial orders, so no schedules are queued yet.
   assert.equal(raceTimeLeft({ ...pace, durations: [4000, 4000], elapsedMs: 1000, runs: 2, waiting: 1 }), 3000 + 4000);
   const durations = [...Array(9).fill(100), 5000, 5000, 5000];
   assert.equal(raceTimeLeft({ ...pace, durations, waiting: 3 }), 4 * 5000);

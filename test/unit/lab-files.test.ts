@@ -1,4 +1,4 @@
-/** Which files the lab takes: race and drill files, and those of an old version. */
+/** Tests how the lab finds race and drill files, and exports the files of an old commit. */
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { readFileSync, symlinkSync } from 'node:fs';
@@ -9,7 +9,7 @@ import { Run } from '../../lab/nodes/run';
 import { filesIn, findFiles } from '../../lab/written';
 import { directory, repository, write } from '../cli/netsplit';
 
-test('files are found in subfolders and in each child of an umbrella, and a misnamed one is named', (t) => {
+test('race and drill files are found in subfolders and umbrella apps, and misnamed files are reported', (t) => {
   const own = [
     'a.race.exs',
     'votes/deep/b.race.exs',
@@ -34,7 +34,7 @@ test('files are found in subfolders and in each child of an umbrella, and a misn
   assert.deepEqual(filesIn('race', root), []);
 });
 
-test('an old file in Git LFS has its content from the local store, and one that is not there is named', async (t) => {
+test('exporting a commit resolves Git LFS files from the local store, and reports missing ones', async (t) => {
   const idOf = (text: string) => createHash('sha256').update(text).digest('hex');
   const pointer = (text: string) => `version https://git-lfs.github.com/spec/v1\noid sha256:${idOf(text)}\nsize ${text.length}\n`;
   const root = repository(t, { 'rates.dat': pointer('old'), 'model.dat': pointer('absent') });

@@ -1,4 +1,4 @@
-/** From the log of a recording to scenarios, and from recorded rows to the setup of a race file. */
+/** Tests turning a test recording into scenarios, and recorded rows into the setup of a race file. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { coverageOf, unexercisedOf } from '../../lab/race/coverage';
@@ -21,7 +21,7 @@ const statements = {
 type Statement = keyof typeof statements;
 const names = Object.keys(statements);
 
-/** The name of a snapshot file is its content. */
+/** Builds a recorded call. The snapshot's file name doubles as its content, so no files are needed. */
 function call(name: string, ran: readonly Statement[], { rows = '', ...more }: Partial<CallEvent> & { rows?: string } = {}): CallEvent {
   return {
     type: 'call',
@@ -51,7 +51,7 @@ const pairsOf = async (...events: readonly RecordedEvent[]) =>
   (await select(...events)).pairs.map(({ kind, a, b }) => (kind === 'self' ? a.function : `${a.function} ${kind} ${b.function}`));
 const buy = (more = {}) => call('buy', ['readItem', 'updateItem'], more);
 
-test('all three kinds are built, the most promising first', async () => {
+test('`refused`, `self` and `next` pairs are built, in that order', async () => {
   const pairs = await pairsOf(call('add', ['insertItem']), buy(), call('reserve', ['joinItems'], { refusal: ':sold_out' }));
   assert.deepEqual(pairs, ['buy refused reserve', 'buy', 'add', 'add next buy']);
 });
@@ -69,7 +69,7 @@ test('each refusal after a write is paired with that write, once for each reason
   ]);
 });
 
-test('a call that decides on its struct, returns false or raises is paired if its function can write', async () => {
+test('a call that declines without running a query is paired only if its function can write', async () => {
   const declined = (name: string, loads = ['items']) => call(name, [], { refusal: 'false', mayBeReader: true, arguments: 'bob', loads });
   assert.deepEqual(await pairsOf(buy(), declined('buy')), ['buy refused buy', 'buy']);
   assert.deepEqual(await pairsOf(buy(), declined('buy', ['users']), declined('get')), ['buy']);
@@ -85,12 +85,12 @@ const rolledBack: Partial<CallEvent> = {
   ],
 };
 
-test('a call that returns an error races with itself if its write lasts', async () => {
+test('a call that returns an error is raced with itself unless its write was rolled back', async () => {
   assert.deepEqual(await pairsOf(call('guess', ['readItem', 'updateItem'], { refusal: ':wrong' })), ['guess']);
   assert.deepEqual(await pairsOf(call('guess', ['updateItem'], rolledBack)), []);
 });
 
-test('of calls with the same statements, one that reaches a provider is raced', async () => {
+test('among calls with the same statements, the one that calls an external provider is chosen', async () => {
   const refunding = buy({ test: 'b', rows: 'many rows', timeline: [{ after: 2, kind: 'provider', table: 'provider:Bank.refund/1' }] });
   assert.deepEqual(
     (await select(buy(), refunding, buy({ test: 'c' }))).pairs.map(({ a }) => a.test),
@@ -98,21 +98,21 @@ test('of calls with the same statements, one that reaches a provider is raced', 
   );
 });
 
-test('calls that did the same are one scenario, with the fewest rows', async () => {
+test('calls with the same statements share one scenario, which uses the smallest snapshot', async () => {
   const looped = call('buy', ['readItem', 'updateItem', 'readItem', 'updateItem'], { test: 'b', rows: 'few' });
   const { pairs, writingCalls } = await select(buy({ test: 'a', rows: 'many rows' }), looped, buy({ test: 'c', rows: 'more rows' }));
   assert.deepEqual([pairs.map(({ a }) => a.test), writingCalls], [['b'], 3]);
   assert.deepEqual(await pairsOf(buy({ test: 'a' }), call('buy', ['readItem', 'insertItem'], { test: 'b' })), ['buy', 'buy']);
 });
 
-test('a pair needs one test, a common table, and calls that differ', async () => {
+test('two calls are paired only if they differ, share a table and come from the same test', async () => {
   assert.deepEqual(await pairsOf(buy(), call('add', ['insertItem'], { test: 'other' })), ['buy', 'add']);
   assert.deepEqual(await pairsOf(buy(), call('join', ['insertUser'])), ['buy', 'join']);
   assert.deepEqual(await pairsOf(buy(), buy()), ['buy']);
   assert.deepEqual(await pairsOf(buy(), buy({ test: 'other' }), buy({ arguments: 'others' })), ['buy', 'buy next buy']);
 });
 
-test('the second call may not name a row that came after the first began', async () => {
+test('calls are not paired if the second refers to a row created after the first began', async () => {
   const after = (id: string) =>
     pairsOf(
       call('add', ['insertItem'], { rows: '["(700,5,)"]' }),
@@ -124,7 +124,7 @@ test('the second call may not name a row that came after the first began', async
   assert.deepEqual(await after('700'), ['buy', 'add', 'add next buy']);
 });
 
-test('the ids and the order do not depend on the order of the tests or the numbers of the statements', async () => {
+test('pair keys and their order do not depend on test order or statement ids', async () => {
   const calls = [buy({ test: 'a' }), call('add', ['insertItem'], { test: 'b' }), call('join', ['insertUser'], { test: 'c' })];
   const renumbered = [...prelude, ...[...calls].reverse()].map((event): RecordedEvent => {
     if (event.type === 'call') return { ...event, statements: event.statements.map(({ id, wrote }) => ({ id: 9 - id, wrote })) };
@@ -199,7 +199,7 @@ test('a function that wrote, in a scenario or in a server, is not listed as neve
   assert.deepEqual([namesAfter('failed'), namesAfter('skipped')], [[], ['Shop.retire/1']]);
 });
 
-/** A scenario without a status is in another shard. */
+/** Returns the plan's coverage, given one status per scenario. An undefined status means that the scenario is in another shard. */
 function covered(plan: Plan, ...statuses: readonly (Status | undefined)[]) {
   const results = plan.scenarios.flatMap((scenario, index) =>
     statuses[index] ? [{ scenario, status: statuses[index], reason: 'it does not replay.' } as ScenarioResult] : [],
@@ -208,7 +208,7 @@ function covered(plan: Plan, ...statuses: readonly (Status | undefined)[]) {
   return coverageOf(plan, plan.code?.writers ?? [], { results, functionsOf });
 }
 
-test('the writes add up, whatever becomes of the scenarios', async () => {
+test('raced, left-out and fixture writes add up to the total for every combination of scenario statuses', async () => {
   const selection = await select(
     call('add', ['insertItem', 'insertUser']),
     buy(),
@@ -232,7 +232,7 @@ test('the writes add up, whatever becomes of the scenarios', async () => {
   assert.deepEqual(reasons(), ['web 20', 'other-shard 2', 'other-shard 2', 'other-shard 1', 'refused 1']);
 });
 
-test("a run that has raced nothing of the application's, or only the rest beside a library, is not a pass", async () => {
+test('a run is marked unchecked if nothing was raced, or if most writes go through a library', async () => {
   const through = (library: string, table: string) => ({ reason: 'library', library, statements: 2, tables: [table] }) as const;
   const planned = async (writes: Context['writes'], ...calls: CallEvent[]) =>
     planOf(await select(...calls), { ...context, writes, tables: ['items'] });
@@ -259,7 +259,7 @@ const columns = {
   },
 };
 
-test('a setup names its columns, leaves out generated ones, and escapes what would end a heredoc', () => {
+test('a race file setup lists its columns, omits generated ones, and escapes heredoc delimiters', () => {
   const rows = ['(700000001,"it\'s, ""x""",2,)', '(700000002,"",2,"a\n""""""\\\\")'];
   const sequences = { 'public.items_id_seq': ['700000009', true], 'public.other_id_seq': ['701000004', true] };
   assert.equal(
@@ -284,7 +284,7 @@ SELECT setval('items_id_seq', 700000009)
   );
 });
 
-test('rows of the migrations are left to them, unless a test changed them or they have UUIDs', () => {
+test('a race file setup omits rows seeded by migrations, unless a test changed them or they have UUIDs', () => {
   const source = (seed: string, recorded: readonly string[]) =>
     setupSource(snapshot({ 'public.roles': recorded }), snapshot({ 'public.roles': [seed] }), columns, '');
   assert.equal(source('(1)', ['(1)']), ':ok');
@@ -296,7 +296,7 @@ test('rows of the migrations are left to them, unless a test changed them or the
 
 const recordedAt = Date.parse('2026-03-10T12:10:20.400Z');
 
-test('the times in the rows are relative to the recording, and text stays text', () => {
+test('a race file setup makes time columns relative to the recording time, but not dates in text columns', () => {
   const rows = snapshot({ 'public.stays': ['("2026-03-10 #{a}\\\\","[2026-03-10,2026-03-12)","2026-03-17 14:10:19.5+02",infinity)'] });
   assert.equal(
     relativeTimes(setupSource(rows, snapshot({}), columns, ''), recordedAt, () => false).split('\n')[7],

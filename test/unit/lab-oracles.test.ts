@@ -61,14 +61,14 @@ const counter = history([
   run('b', undefined, ok, stock(1)),
 ]);
 
-test('an outcome is judged by its state, then by its answers', () => {
+test('an outcome is judged by its final state first, then by its return values', () => {
   assert.equal(verdictOf(counter, ok, ok, stock(2)), 'equal');
   assert.equal(verdictOf(counter, ok, ok, stock(1)), 'state');
   assert.equal(verdictOf(counter, ok, { value: 7 }, stock(2)), 'answers');
   assert.equal(verdictOf(counter, ok, { timeout: true }, stock(1)), 'hangs');
 });
 
-test('recorded calls that both get the last item are reported and saved as failing; a double delete or cancel is not', () => {
+test('two recorded calls that both get the last item are reported, but a double delete or no-op update is accepted', () => {
   const failure = (label: string, before = stock(1)) => {
     const known = history([run('ab', ok, error('sold_out'), stock(0), { before }), run('ba', error('sold_out'), ok, stock(0), { before })]);
     const steps = [step('a', 'SELECT items', 'read', 1), step('b', label, 'write', 2), step('a', label, 'write', 2)];
@@ -91,7 +91,7 @@ test('recorded calls that both get the last item are reported and saved as faili
   ]);
 });
 
-test('a call may give up if it leaves no trace', () => {
+test('a call may return an error if it leaves the state unchanged', () => {
   assert.equal(verdictOf(counter, ok, error('stale'), stock(1)), 'refused');
   assert.equal(verdictOf(counter, { value: atom('busy') }, ok, stock(1)), 'refused');
   assert.equal(verdictOf(counter, error('busy'), error('busy'), stock(0)), 'refused');
@@ -110,24 +110,24 @@ test('the calls run alone only when a verdict needs it', () => {
   });
 });
 
-test('a reader that finds nothing has not given up', () => {
+test('a read-only call that returns not_found does not count as a harmless refusal', () => {
   const alone = [run('', undefined, undefined, stock(0)), run('a', ok, undefined, stock(1)), run('b', undefined, ok, stock(0))];
   const known = history([run('ab', ok, ok, stock(1)), run('ba', ok, ok, stock(1)), ...alone]);
   assert.equal(verdictOf(known, ok, error('not_found'), stock(1)), 'answers');
 });
 
-test('an exception that a serial order has too is no failure', () => {
+test('an exception that also occurs in a serial order is not a failure', () => {
   assert.equal(verdictOf(history([run('ab', ok, raised, stock(1)), run('ba', raised, ok, stock(1))]), raised, ok, stock(1)), 'equal');
 });
 
-test('answers with the same tags may differ in their details, but not in a tag inside :ok', () => {
+test('return values may differ in their data, but not in a tag inside `{:ok, _}`', () => {
   const counts = history([run('ab', okWith(1), okWith(2), {}), run('ba', okWith(2), okWith(1), {})]);
   assert.equal(verdictOf(counts, okWith(2), okWith(2), {}), 'details');
   const [made, found] = [okWith(atom('made')), okWith(atom('found'))];
   assert.equal(verdictOf(history([run('ab', made, found, {}), run('ba', found, made, {})]), made, made, {}), 'answers');
 });
 
-test('rows are compared by content, and references by their rows', () => {
+test('rows are compared by content, and foreign keys by the rows that they refer to', () => {
   const orders = (ann: string, bob: string, ofAnn = ann): Rows => ({
     orders: [
       { id: '701000002', item_id: bob, buyer: 'bob' },
@@ -158,7 +158,7 @@ test('times and node names are not compared, and amounts are', () => {
   assert.equal(verdictOf(known, ok, ok, row(3, 'b', '1000000001')), 'state');
 });
 
-test('what differs between two runs of one order is masked, unless they took different steps', () => {
+test('values that differ between two runs of one order are masked, unless the runs took different steps', () => {
   const user = (hash: string, logins = '2'): Rows => ({ users: [{ hash, logins }] });
   const first = [run('ab', ok, ok, user('x')), run('ba', ok, ok, user('y'))];
   const noisy = history([...first, run('ab', ok, ok, user('z'))]);
@@ -175,7 +175,7 @@ test('ignored tables and columns are not compared', () => {
   assert.equal(verdictOf(history(serial, ['items.id']), ok, ok, stock(1)), 'state');
 });
 
-test('two nodes must behave as one does in the same order', () => {
+test('two nodes must give the same result as one node for the same call order', () => {
   const on = (order: 'ab' | 'ba', ...values: number[]) =>
     run(order, ok, ok, {}, { nodes: values.length as 1 | 2, observed: values.map((value) => ({ value })) });
   const one = [on('ab', 4), on('ba', 3)];
@@ -190,7 +190,7 @@ const source = (text: string) => ({ kind: 'source', text }) as const;
 const scenario: Scenario = { id: 'x', name: 'x', a: source('Shop.buy(id)'), b: source('Shop.buy(id)') };
 const names = { a: 'Shop.buy/1', b: 'Shop.buy/1' };
 
-test('a failure points at the stale read, and has the write that acts on it', () => {
+test('a failure is located at the stale read, and includes the write based on it', () => {
   const steps = [
     step('a', 'INSERT logs', 'write', 2),
     step('a', 'SELECT items', 'read', 3),
@@ -216,7 +216,7 @@ test('a failure points at the stale read, and has the write that acts on it', ()
   assert.deepEqual(differences, ['items.stock: -1; in a serial order: 0', 'call b: :ok; in a serial order: {:error, :sold_out}']);
 });
 
-/** The steps of two calls with these numbers of operations, as the agent takes them. */
+/** Simulates the agent: returns the steps of two calls with `lengths` operations each, scheduled according to `prefix`. */
 function stepsFor(prefix: readonly string[], lengths: Record<Side, number>): Step[] {
   const steps: Step[] = [];
   const taken = { a: 0, b: 0 };
@@ -230,7 +230,7 @@ function stepsFor(prefix: readonly string[], lengths: Record<Side, number>): Ste
   }
 }
 
-test('the search tries each interleaving once, those with fewer switches first', () => {
+test('the schedule search tries each interleaving exactly once', () => {
   const lengths = { a: 3, b: 4 };
   const textOf = (steps: readonly Step[]) => steps.flatMap(({ store, side }) => (store === 'none' ? [] : side)).join('');
   const orders = ['a', 'b'].map((first) => run('ab', ok, ok, {}, { steps: stepsFor([first], lengths) }));
@@ -276,7 +276,7 @@ test('each scenario is in exactly one shard', () => {
   assert.ok(shards.every(({ length }) => length > 30));
 });
 
-test('a race file keeps text as text', () => {
+test('a generated race file escapes strings and preserves multi-line source', () => {
   assert.equal(elixirString('a "#{exit(1)}" \\ \n'), String.raw`"a \"\#{exit(1)}\" \\ \u{a}"`);
   const file = raceFileOf(
     { ...scenario, setup: source('id = 1\nnote = "one\ntwo"'), b: source('Shop.buy(id) # again'), ignore: ['logs'], nodes: [1] },

@@ -33,7 +33,7 @@ test('values that are not compared are named once, the most frequent first', () 
   assert.match(many.join('\n'), /^Not compared.* t9\.token and 2 more, which --format json lists\.$/);
 });
 
-test('an accepted failure is named with its scenario, unless that failed anyway', () => {
+test('an accepted failure is listed with its scenario, unless the scenario failed anyway', () => {
   const results = ['passed', 'failed'].map((status) => ({
     status,
     accepted: ['raises'],
@@ -44,7 +44,7 @@ test('an accepted failure is named with its scenario, unless that failed anyway'
   assert.equal(lines[1], 'Not reported without --accept none: a call can raise (it passed).');
 });
 
-test('the text names a few places of the writes that were left out, and an assistant gets all', () => {
+test('the summary lists a few locations of unraced writes, and the answer for an assistant lists all', () => {
   const leftOut = Array.from({ length: 40 }, (_, index) => ({
     reason: index === 0 ? ('process' as const) : ('web' as const),
     statements: 1,
@@ -68,7 +68,7 @@ test('the text names a few places of the writes that were left out, and an assis
   assert.equal(answer.match(/^Left out \(1\): lib\/web\.ex:\d+ on items, because /gm)?.length, 40);
 });
 
-test('the columns of a failure never overlap: in a narrow terminal the places get their own', () => {
+test("in a narrow terminal, a failure's source locations move to their own column", () => {
   const steps = ['a', 'b'].map((side) => ({ side, node: side, label: 'UPDATE items', place: { path: 'lib/shop.ex', line: 7 } }));
   const within = (width: number) => stepLines({ steps, nodes: 2 } as never, String, coloursFor({}, {}), width);
   assert.deepEqual(within(62), [
@@ -84,7 +84,7 @@ test('the columns of a failure never overlap: in a narrow terminal the places ge
     ]);
 });
 
-test('a long stage is repeated in a log, with how far it has come, until the run ends', (t) => {
+test('in a log, a long stage repeats its status and elapsed time until the run ends', (t) => {
   let now = 0;
   t.mock.method(performance, 'now', () => now);
   t.mock.timers.enable();
@@ -105,7 +105,7 @@ test('a long stage is repeated in a log, with how far it has come, until the run
   assert.deepEqual(lines, ['Recording', 'A notice.', 'Recording (0:15 elapsed)', 'Recording: 7 tests (1:05 elapsed)']);
 });
 
-test('progress has an estimate: on a terminal in one line, in a log now and then, and not with --no-progress', (t) => {
+test('progress with a time estimate is one updating line on a terminal, periodic in a log, and absent with --no-progress', (t) => {
   let now = 0;
   t.mock.method(performance, 'now', () => now);
   const shown = (isTTY: boolean, isQuiet = false) => {

@@ -16,14 +16,14 @@ import { recipes } from '../../design/code/recipes';
 import { options } from '../../design/decide/options';
 import { parsedProject } from '../support/project';
 
-/** What the libraries export: library, version, module, function, arity. */
+/** The rows of exports.tsv: library, version, module, function, arity. */
 const rows = readFileSync('core/libraries/exports.tsv', 'utf8')
   .trimEnd()
   .split('\n')
   .slice(1)
   .map((row) => row.split('\t'));
 
-test('what is known of a library and of its functions holds for the same version', () => {
+test("a library's description and its newest exports are for the same version", () => {
   for (const name of ['delta_crdt', 'horde', 'phoenix_pubsub', 'ra']) {
     const version = packageOf(name)?.version ?? '';
     const newest = rows.filter(([library]) => library === name).at(-1)?.[1];
@@ -31,7 +31,7 @@ test('what is known of a library and of its functions holds for the same version
   }
 });
 
-test('every function that is advised exists, where its library is known', () => {
+test('every function of a known library that the advice mentions exists', () => {
   const modules = new Set(rows.map(([, , module]) => module));
   const functions = new Set(rows.flatMap(([, , module, name, arity]) => [`${module}.${name}`, `${module}.${name}/${arity}`]));
   const texts = ['core/libraries', 'design/decide', 'design/decide/options', 'design/decide/kinds'].flatMap((folder) =>
@@ -50,7 +50,7 @@ test('every function that is advised exists, where its library is known', () => 
 
 const extract = await createExtractor();
 
-/** A project that has locked one package, and runs this code. */
+/** Returns the review, hover text and finding ids for a project that locks one package and contains `body`. */
 function using(name: string, version: string, body: string) {
   const mix = `defmodule App.MixProject do\n  use Mix.Project\n  def project, do: [app: :app, deps: [{:${name}, ">= 0.0.0"}]]\nend\n`;
   const file = extract('lib/a.ex', `defmodule A do\n  def f(x) do\n    ${body}\n  end\nend\n`);
@@ -65,14 +65,14 @@ function using(name: string, version: string, body: string) {
   };
 }
 
-test('a row may hold for one arity', () => {
+test("a library function's description can depend on its arity", () => {
   const taken = (arity: number) => libraryFunctionOf({ module: 'Swarm', name: 'register_name', arity })?.taken;
   assert.deepEqual([2, 4].map(taken), [':no', '{:error, reason}']);
   const name = (arity: number) => libraryFunctionOf({ module: ':syn', name: 'register', arity })?.name;
   assert.deepEqual([1, 2, 3, 4].map(name), [undefined, 0, 1, 1]);
 });
 
-test('the locked version chooses the row, for the review and for the rules', () => {
+test("the locked version selects a function's description, in the review and in the rules", () => {
   const [old, current] = ['2.1.4', '3.3.0'].map((version) =>
     using('syn', version, ':syn.register(:first, :second, System.monotonic_time())'),
   );
@@ -82,14 +82,14 @@ test('the locked version chooses the row, for the review and for the rules', () 
   assert.ok(!current.found.includes('clock-monotonic-shared'));
 });
 
-// Not syn: the code of the design brings a resolver, with which a partition ends otherwise.
+// syn is excluded: its generated code adds a conflict resolver, which changes how a partition ends.
 for (const [option, name, body] of [
   ['horde', 'horde', '{Horde.DynamicSupervisor, name: Jobs, members: :auto}'],
   ['delta-crdt', 'delta_crdt', 'DeltaCrdt.start_link(DeltaCrdt.AWLWWMap)'],
   ['ra', 'ra', ':ra.start_server(:default, x)'],
   ['khepri', 'khepri', ':khepri.put(:khepri.start(), x)'],
 ] as const) {
-  test(`the design, the hover and the review read the same file: ${name}`, () => {
+  test(`the design, the hover and the review use the same library description: ${name}`, () => {
     const { file, version = '', requirement } = packageOf(name) ?? assert.fail();
     const { partition } = file.parts?.[0] ?? assert.fail();
     const { review, hover } = using(name, version, body);
@@ -103,7 +103,7 @@ for (const [option, name, body] of [
   });
 }
 
-test('generated code asks for versions that the libraries name, and for none newer than they describe', () => {
+test('generated code requires no package version newer than the described one', () => {
   const needed = Object.values(recipes).flatMap((kinds) =>
     Object.values(kinds).flatMap((recipe) => (typeof recipe === 'string' ? [] : (recipe.needs ?? []))),
   );
@@ -115,7 +115,7 @@ test('generated code asks for versions that the libraries name, and for none new
   }
 });
 
-test('the review does not vouch for a cluster package that it does not describe', () => {
+test('the review rates an undescribed cluster package as unknown, not as low risk', () => {
   const said = (name: string) =>
     using(name, '1.0.0', 'x')
       .review.answers.map(({ summary }) => summary)
@@ -125,7 +125,7 @@ test('the review does not vouch for a cluster package that it does not describe'
   assert.match(said('raft_fleet'), /Unknown for `raft_fleet`/);
 });
 
-test('the parts are found without reading a file that has none of their words', () => {
+test('the review does not parse files that lack library keywords', () => {
   const read: string[] = [];
   const texts = new Map([
     ['lib/a.ex', 'defmodule A do\n  def f(n), do: :rpc.call(n, B, :g, [])\nend\n'],
@@ -154,13 +154,13 @@ test('the table of docs/contributing/libraries.md names rows and rules that exis
     );
 });
 
-test('majority and tolerance', () => {
+test('majority and toleratedFailures are correct for each cluster size', () => {
   assert.deepEqual([1, 2, 3, 4, 5, 6, 7].map(majority), [1, 2, 2, 3, 3, 4, 4]);
   assert.deepEqual([1, 2, 3, 4, 5, 6, 7].map(toleratedFailures), [0, 0, 1, 1, 2, 2, 3]);
   for (let n = 1; n <= 100; n++) assert.ok(2 * majority(n) > n && !hasQuorum(Math.floor(n / 2), n));
 });
 
-test('sizes that make no sense never have a quorum', () => {
+test('invalid cluster sizes never have a quorum', () => {
   for (const n of [0, -1, 2.5, Number.NaN, Number.POSITIVE_INFINITY, 2 ** 60]) {
     assert.ok(Number.isNaN(majority(n)) && Number.isNaN(toleratedFailures(n)) && Number.isNaN(recommendedVoters(n)), String(n));
     assert.equal(hasQuorum(5, n), false);
@@ -168,7 +168,7 @@ test('sizes that make no sense never have a quorum', () => {
   }
 });
 
-test('voters are odd, at most five, and never more than there are nodes', () => {
+test('the recommended voter count is odd from three nodes up, and at most five or the node count', () => {
   assert.deepEqual([1, 2, 3, 4, 5, 6, 7, 120].map(recommendedVoters), [1, 2, 3, 3, 5, 5, 5, 5]);
   assert.match(quorumTable([2])[0]!.note, /third voter/);
   assert.match(quorumTable([4])[0]!.note, /no more failures than 3/);

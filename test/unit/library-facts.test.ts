@@ -15,7 +15,7 @@ const extract = await createExtractor();
 
 type Texts = Readonly<Record<string, string>>;
 
-/** A dependency is locked at its version, unless that is a requirement with an operator. */
+/** A plain version in `dependencies` goes into mix.lock. A requirement with an operator goes only into mix.exs. */
 function projectOf(dependencies: Texts, files: Texts) {
   const all = Object.entries(dependencies);
   const isLocked = (version: string) => /^\d/.test(version);
@@ -66,7 +66,7 @@ test('a requirement allows newer versions as in Mix', () => {
   );
 });
 
-test('a misspelling is not just a similar name', () => {
+test('isMisspelling accepts typos, but not merely similar names', () => {
   for (const [name, known] of [
     ['brodcast', 'broadcast'],
     ['membres', 'members'],
@@ -84,7 +84,7 @@ test('a misspelling is not just a similar name', () => {
     assert.ok(!isMisspelling(name, known), name);
 });
 
-// For each table: the described version, a newer one, a new major, a requirement, code with a name that may be new, and code with a typo.
+// Each row: rule, package, versions (described, newer, new major, a requirement), code with a possibly new name, and code with a typo.
 for (const [id, name, [known, newer, major, requirement], added, typo] of [
   [
     'unknown-library-function',
@@ -143,7 +143,7 @@ for (const [id, name, [known, newer, major, requirement], added, typo] of [
     code('DeltaCrdt.start_link(DeltaCrdt.AWLWMap)'),
   ],
 ] as const) {
-  test(`${id}: a version of ${name} above ${known} is unknown, also as ${requirement}`, () => {
+  test(`${id}: only typos are reported for ${name} above ${known} or required as ${requirement}`, () => {
     const at = (version: string, files: Texts) => severities(id, { [name]: version }, files);
     assert.notEqual(at(known, added), '');
     assert.equal(at(`== ${known}`, added), at(known, added));
@@ -154,14 +154,14 @@ for (const [id, name, [known, newer, major, requirement], added, typo] of [
   });
 }
 
-test('an older version is known where its exports were compared, and a newer OTP is not', () => {
+test('an unknown function is an error in a known older version, and is not reported on a newer OTP', () => {
   const id = 'unknown-library-function';
   assert.equal(severities(id, { phoenix_pubsub: '2.1.3' }, code('Phoenix.PubSub.publish(x, "a", x)')), 'error');
   const onOtp = (version: string) => severities(id, {}, { '.tool-versions': `erlang ${version}\n`, ...code(':pg.which_scopes()') });
   assert.deepEqual(['29.0', '30.0'].map(onOtp), ['error', '']);
 });
 
-test('libcluster_postgres discards `url`', () => {
+test('the `url` option that libcluster_postgres 0.2 ignores is reported', () => {
   const found = (version: string, options: string) =>
     severities(
       'libcluster-missing-or-unknown-key',
@@ -195,7 +195,7 @@ end
 });
 const stale = (files: Texts) => severities('cache-cleared-on-one-node', { libcluster: '3.5.0' }, files);
 
-test('Cachex: a router sends a change to the owner, and `purge` removes only expired entries', () => {
+test('Cachex: cache-cleared-on-one-node ignores a distributed router, and `purge`, which removes only expired entries', () => {
   const cachex = (child: string, change = 'Cachex.del(:users, user.id)') =>
     users(
       'Cachex.fetch(:users, id, fn -> Shop.Repo.get(Shop.User, id) end)',
@@ -283,7 +283,7 @@ const pooled = (options: string, dependencies: Texts = { libcluster: '3.5.0' }, 
     },
   );
 
-test('the notifier of Oban depends on the engine, and may have options', () => {
+test("oban-notifier-behind-pooler accounts for the engine's default notifier, and for a notifier with options", () => {
   for (const options of [
     '',
     ', engine: Oban.Pro.Engines.Smart',

@@ -1,4 +1,4 @@
-/** Code that is legal, or half typed, and that nothing may take longer for than for other code. Steps are counted, not time. */
+/** Tests that pathological or half-typed code does not blow up analysis time. The tests count steps instead of measuring time. */
 
 import assert from 'node:assert/strict';
 import test from 'node:test';
@@ -25,7 +25,7 @@ function stepsFor(text: string): number {
   });
 }
 
-test('a number in the source is not counted up to', () => {
+test('quorum analysis does not iterate up to a huge number literal', () => {
   for (const condition of ['members.bytes / 2 > 4_000_000_000_000_000', 'members > div(4_000_000_000_000_000, 2)']) {
     const file = extract('lib/a.ex', `def full?(members), do: ${condition}`);
     const comparisons = quorumComparisonsIn(file);
@@ -36,7 +36,7 @@ test('a number in the source is not counted up to', () => {
   }
 });
 
-/** Each line takes the value of the one before in two ways. */
+/** Each generated line uses the previous value twice, so naive tracing would take exponential time. */
 const chains: Readonly<Record<string, (line: number) => string>> = {
   'a filter that is built in steps': (n) => `x = case params["p${n}"] do\n nil -> x\n name -> Map.put(x, :p${n}, name)\n end`,
   'a value that is kept or wrapped': (n) => `x = if params["p${n}"], do: x, else: x ++ [${n}]`,
@@ -44,7 +44,7 @@ const chains: Readonly<Record<string, (line: number) => string>> = {
   'a sum with itself': () => 'x = x + x',
 };
 for (const [what, line] of Object.entries(chains)) {
-  test(`${what} is followed once, however many ways lead to it`, () => {
+  test(`tracing ${what} takes at most quadratic steps`, () => {
     const text = (lines: number) => `def lease(node, params) do
       x = :rpc.call(node, Leases, :all, [])
       ${Array.from({ length: lines }, (_, n) => line(n)).join('\n')}
@@ -55,7 +55,7 @@ for (const [what, line] of Object.entries(chains)) {
   });
 }
 
-test('a function without an update is searched once for each call that leads to it', () => {
+test('repo-check-then-update takes at most quadratic steps on a function with many recursive calls', () => {
   const transitions = rules.find(({ id }) => id === 'repo-check-then-update') ?? assert.fail();
   const stepsOf = (calls: number) => {
     const file = extract('lib/a.ex', `defmodule A do\ndef retry(x) do\n${'retry(x)\n'.repeat(calls)}end\nend`);
@@ -64,19 +64,19 @@ test('a function without an update is searched once for each call that leads to 
   assert.ok(stepsOf(80) < 5 * stepsOf(40), `${stepsOf(40)} steps for 40 calls, ${stepsOf(80)} for 80`);
 });
 
-test('the arguments of a parameter are followed once for each comparison, however often it is passed on', () => {
+test('tracing a compared parameter through many recursive calls takes at most quadratic steps', () => {
   const stepsOf = (calls: number) => stepsFor(`defmodule A do\ndef retry(x) do\n${'if now() < x, do: retry(x)\n'.repeat(calls)}end\nend`);
   assert.ok(stepsOf(80) < 5 * stepsOf(40), `${stepsOf(40)} steps for 40 calls, ${stepsOf(80)} for 80`);
 });
 
-test('what is half typed is lowered once', () => {
+test('repeated half-typed constructs do not blow up the IR', () => {
   for (const word of ['if ', 'case ', 'unless x ', 'x.', 'with x <- ', '&', 'x.A.']) {
     const file = extract('lib/a.ex', `def f(x) do\n${word.repeat(60)}Node.list()\nend`);
     assert.ok(file.exprs.length < 1000, `${word}: ${file.exprs.length} expressions`);
   }
 });
 
-test('code that is nested too deeply costs no other file its findings, and the review stands', () => {
+test('very deeply nested code breaks neither the findings in other files nor the review', () => {
   const nested = ['case x do\n y -> ', 'if x do\n', 'fn x ->\n', 'x = [', 'with {:ok, x} <- x do\n'].map((open, index) => {
     const close = open.includes('[') ? ']' : '\nend';
     return extract(
@@ -102,7 +102,7 @@ test('code that is nested too deeply costs no other file its findings, and the r
   assert.deepEqual(findingsOf([...nested, other]), alone);
 });
 
-test('a rule that spends its budget says no more about that file, and the others go on', () => {
+test('a rule that exceeds its step budget stops and keeps its findings, and other rules still run', () => {
   const endless = rule('endless-rule', {
     *check(file) {
       yield { range: { start: 0, end: 1 }, message: 'Found at once.' };

@@ -1,4 +1,4 @@
-/** What functions do together is the same in whatever order it is asked, and follows every edit. */
+/** Cross-function analysis must not depend on the order of queries, and must reflect every edit. */
 
 import assert from 'node:assert/strict';
 import test from 'node:test';
@@ -37,7 +37,7 @@ const codeWith = (facts: readonly FileFacts[]): Code => parsedProject({ facts })
 const writes = new Set(['inserts rows'] as const);
 const inserts = searchFor(/Repo/, (_, step) => step.calls === 'Repo.insert!');
 
-/** All answers about the functions, asked in the order of their names or against it. */
+/** Runs all queries on each function, in listed or reverse order, and returns the sorted results. */
 function answers(code: Code, backwards: boolean): readonly string[] {
   const names = ['A.run', 'A.stop', 'B.step', 'B.again', 'C.save', 'C.read'];
   const told = (backwards ? names.reverse() : names).map((name) => {
@@ -49,8 +49,8 @@ function answers(code: Code, backwards: boolean): readonly string[] {
   return told.sort();
 }
 
-test('functions that call each other, over files, aliases and the messages of a server', () => {
-  // Three functions are looked through: from `A.run` the row is a fourth away.
+test('call analysis across files, aliases and GenServer messages is independent of file and query order', () => {
+  // `does` follows calls three functions deep, and the insert is four away from `A.run`.
   const expected = [
     'A.run false Repo.insert! false A.stop',
     'A.stop false  false B.again,C.handle_call',
@@ -64,7 +64,7 @@ test('functions that call each other, over files, aliases and the messages of a 
   }
 });
 
-test('an edit in one file changes what is known of functions in others', () => {
+test('an edit changes the call analysis of the new project state, but not of the old', () => {
   const before = codeWith(Object.values(files));
   assert.equal(does(before, { calls: 'B.step' }, writes), true);
   const edited = extract('lib/b.ex', (texts['lib/b.ex'] as string).replace('C.save(x)', 'x'));

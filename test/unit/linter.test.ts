@@ -33,7 +33,7 @@ test('findings come in the order of the text, then by rule', () => {
   ]);
 });
 
-test('a rule is silent where one that it yields to speaks', () => {
+test('`yieldsTo` drops a finding if the more specific rule reports on the same line', () => {
   const general = rule('a-general', { check: () => [at(0, 2), at(6, 8)], yieldsTo: ['b-specific'] });
   const said = (specific: Rule, options: Partial<LintOptions> = {}) =>
     findingsOf('0123\n56789', [general, specific], options).map((finding) => `${finding.rule.id} ${finding.range.start}`);
@@ -45,7 +45,7 @@ test('a rule is silent where one that it yields to speaks', () => {
   ]);
 });
 
-test('rules yield to rules that there are', () => {
+test('every id in `yieldsTo` is an existing rule', () => {
   const ids = new Set(allRules.map(({ id }) => id));
   assert.deepEqual(
     allRules.flatMap(({ yieldsTo = [] }) => yieldsTo.filter((id) => !ids.has(id))),
@@ -53,14 +53,14 @@ test('rules yield to rules that there are', () => {
   );
 });
 
-test('a finding for the strict profile only is silent without it', () => {
+test('a strict-only finding is dropped outside the strict profile', () => {
   const rules = [finds('a-rule', at(0, 2, { strict: true }), at(4, 6))];
   const starts = (options: Partial<LintOptions>) => findingsOf('0123456789', rules, options).map(({ range }) => range.start);
   assert.deepEqual(starts({}), [4]);
   assert.deepEqual(starts({ strict: true }), [0, 4]);
 });
 
-test('of findings of one rule at one place the first is kept', () => {
+test('duplicate findings of one rule at one range keep only the first', () => {
   const findings = findingsOf('abc', [finds('a-rule', at(0, 2, { message: 'First.' }), at(0, 2, { message: 'Second.' }), at(0, 3))]);
   assert.deepEqual(
     findings.map((finding) => finding.message),
@@ -86,7 +86,7 @@ test('a rule that is off does not run', () => {
   );
 });
 
-test('a finding may weigh differently than its rule, unless the user has set the severity', () => {
+test("a finding can override its rule's severity, unless the user has configured it", () => {
   const rules = [finds('a-rule', at(0, 1, { severity: 'info' }), at(1, 2))];
   const severities = (levelOf: () => Level, isConfigured: boolean) =>
     findingsOf('abc', rules, { levelOf, isConfigured: () => isConfigured }).map((finding) => finding.severity);
@@ -100,7 +100,7 @@ test('a finding may weigh differently than its rule, unless the user has set the
   );
 });
 
-test('a rule that throws costs its own findings only', () => {
+test('a rule that throws loses only its own findings', () => {
   const error = new Error('defect');
   const failing = rule('failing-rule', {
     *check() {
@@ -116,7 +116,7 @@ test('a rule that throws costs its own findings only', () => {
   );
 });
 
-test('rules are told the context', () => {
+test('a rule receives the file and the lint context', () => {
   const seen: unknown[] = [];
   const curious = rule('curious-rule', {
     check(file, context) {
@@ -128,7 +128,7 @@ test('rules are told the context', () => {
   assert.deepEqual(seen, ['lib/a.ex', ['A.b'], undefined]);
 });
 
-test('only candidates are run', () => {
+test('only the rules in `candidates` run', () => {
   const rules = [finds('a-rule', at(0, 1)), finds('b-rule', at(0, 1))];
   assert.deepEqual(
     findingsOf('a', rules, { candidates: rules.slice(1) }).map((finding) => finding.rule.id),
@@ -167,12 +167,12 @@ test('no text makes a rule throw', () => {
 
 const triggered = (id: string, triggers: Rule['triggers']): Rule => rule(id, { triggers });
 
-/** The ids of the rules that can speak about a text. */
+/** Returns the ids of the rules that the prefilter selects for the text. */
 function candidates(text: string, ...rules: readonly Rule[]): readonly string[] {
   return createPrefilter(rules)(text).map((one) => one.id);
 }
 
-test('a call needs its module and its name, as whole words anywhere', () => {
+test('a call trigger needs its module and function name as whole words anywhere in the text', () => {
   const call = triggered('call', { calls: [':rpc.call/4'] });
   assert.deepEqual(candidates(':rpc.call(n, M, :f, [])', call), ['call']);
   assert.deepEqual(candidates('import :rpc\n\ncall(n, M, :f, [])', call), ['call']);
@@ -182,7 +182,7 @@ test('a call needs its module and its name, as whole words anywhere', () => {
   assert.deepEqual(candidates('rpc_call()', call), []);
 });
 
-test('a nested module needs all its segments, in whatever alias they stand', () => {
+test('a call trigger with a nested module needs all its segments, in any form of alias', () => {
   const call = triggered('call', { calls: ['Phoenix.PubSub.broadcast!/3'] });
   assert.deepEqual(candidates('alias Phoenix.{PubSub, Tracker}\nPubSub.broadcast!(a, b, c)', call), ['call']);
   assert.deepEqual(candidates('alias Phoenix.PubSub, as: Bus\nBus.broadcast!(a, b, c)', call), ['call']);
@@ -190,13 +190,13 @@ test('a nested module needs all its segments, in whatever alias they stand', () 
   assert.deepEqual(candidates('Own.PubSub.broadcast!(a, b, c)', call), []);
 });
 
-test('all functions of a module need the module, functions of Kernel only the name', () => {
+test('a wildcard trigger needs only the module, and a Kernel trigger only the function name', () => {
   assert.deepEqual(candidates(':ra.start()', triggered('ra', { calls: [':ra.*'] })), ['ra']);
   assert.deepEqual(candidates(':rabbit.start()', triggered('ra', { calls: [':ra.*'] })), []);
   assert.deepEqual(candidates('send(pid, :a)', triggered('send', { calls: ['Kernel.send/2'] })), ['send']);
 });
 
-test('words are whole, with ? and !', () => {
+test('word triggers match whole words, including a trailing `?`', () => {
   const word = triggered('word', { words: ['lock?', 'monitor_nodes'] });
   assert.deepEqual(candidates('lock?(a)', word), ['word']);
   assert.deepEqual(candidates('monitor_nodes: true', word), ['word']);
@@ -206,7 +206,7 @@ test('words are whole, with ? and !', () => {
   assert.deepEqual(candidates('blocks', triggered('word', { words: ['lock'] })), []);
 });
 
-test('parts are found in any case, and in each other', () => {
+test('part triggers match case-insensitively, and may overlap', () => {
   const rules = ['quorum', 'clock', 'lock', 'lock_'].map((part) => triggered(part, { parts: [part] }));
   assert.deepEqual(candidates('def has_Quorum?', ...rules), ['quorum']);
   assert.deepEqual(candidates('Wallclock_a', ...rules), ['clock', 'lock', 'lock_']);
@@ -219,7 +219,7 @@ test('a file with a suppression is parsed, as the suppression may be unused', ()
   assert.ok(speaking.includes('unused-suppression'));
 });
 
-test('the prefilter of a text with all words of a trigger lets its rule through', () => {
+test('the prefilter selects a rule exactly if the text has all words of its trigger', () => {
   const rules = [callRule('a-rule', 'A.B.f'), callRule('b-rule', ':ra.g!'), triggered('c-rule', { words: ['c?'] })];
   const prefilter = createPrefilter(rules);
   const word = fc.constantFrom('A', 'B', 'f', ':ra', 'g!', 'c?', 'x1', '_');
@@ -240,7 +240,7 @@ test('the prefilter of a text with all words of a trigger lets its rule through'
   );
 });
 
-test('a rule that only matters in a cluster speaks as info in a project without a sign of one', () => {
+test('an `onlyInCluster` rule reports as info in a project with no sign of a cluster', () => {
   const mix = (more: string) => `defmodule A.MixProject do\n  use Mix.Project\n  def project, do: [app: :a, deps: []${more}]\nend\n`;
   const project = (files: Readonly<Record<string, string>>) =>
     parsedProject({ facts: Object.entries(files).map(([path, text]) => extract(path, text)) });

@@ -26,7 +26,7 @@ test('an item is added on the line of its neighbour, or on its own, and comments
     );
 });
 
-test('an item is removed with its comma, and the only setting with its call', () => {
+test('a list item is removed with its comma, and a sole config setting with its whole call', () => {
   const cases = {
     '[«a», b]': '[b]',
     '[a, «b»]': '[a]',

@@ -1,4 +1,4 @@
-/** The code of a getter and a setter decides whether an update can be lost, and one race is one finding. */
+/** Tests that lost-update rules judge getters and setters by their bodies, and report each race once. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { noSources } from '../../core/analysis/sources/project-sources';
@@ -32,7 +32,7 @@ const stores = [
 ] as const;
 
 for (const [read, write] of stores)
-  test(`a setter must write the key of ${read}`, () => {
+  test(`a lost update is reported only if the setter writes the key read by ${read}`, () => {
     // A second clause keeps the setter from being inlined.
     for (const clause of ['', 'def put_total(nil), do: :ok\n']) {
       const accessors = `def get_total, do: ${read}\n${clause}def put_total(n), do: ${write}`;
@@ -42,7 +42,7 @@ for (const [read, write] of stores)
     }
   });
 
-test('a struct that is passed along is no shared store', () => {
+test('a struct passed by value is not treated as a shared store', () => {
   const move = 'def move(pen), do: B.set_x(pen, B.get_x(pen) + 1)';
   const server = 'def get_x(p) when is_pid(p), do: GenServer.call(p, :x)\ndef set_x(p, x) when is_pid(p), do: GenServer.call(p, {:x, x})';
   assert.equal(check(move, server).findings.length, 1);
@@ -52,13 +52,13 @@ test('a struct that is passed along is no shared store', () => {
   assert.equal(check(move.replaceAll('pen', 'conn'), session).findings.length, 0);
 });
 
-test('a struct that only holds the handle of a store does not hide it', () => {
+test("a lost update is still found if a struct only wraps the store's pid", () => {
   const store =
     'def get_x(s), do: if(s.pid, do: GenServer.call(s.pid, :x), else: s.default)\ndef set_x(s, x), do: GenServer.call(s.pid, {:x, x})';
   assert.equal(check('def move(s), do: B.set_x(s, B.get_x(s) + 1)', store).findings.length, 1);
 });
 
-test('an agent is private until it has a name or reaches another process', () => {
+test('an Agent counts as shared only if it is named or reaches another process', () => {
   const add = 'def add(agent) do\nn = Agent.get(agent, & &1)\nAgent.update(agent, fn _ -> n + 1 end)\nend';
   const count = (options: string, use: string) =>
     check(add, `def run do\n{:ok, a} = Agent.start_link(fn -> 0 end${options})\n${use}\nend`).findings.length;
@@ -85,14 +85,14 @@ test('two rules and two callers give one finding, which a comment for either rul
     assert.equal(check(twoRules(`# netsplit:disable-for-this-line ${names} -- one writer`)).findings.length, 0, names);
 });
 
-test('the finding that stays offers the edit of its duplicate', () => {
+test('a deduplicated finding keeps the suggestion of its duplicate', () => {
   const store = 'def get(k), do: :ets.lookup_element(:t, k, 2)\ndef put(k, v), do: :ets.insert(:t, {k, v})';
   const { findings } = check('def hit(k) do\nn = B.get(k)\nB.put(k, n + 1)\n:ok\nend', store);
   const offered = findings.map(({ rule, suggestions }) => [rule.id, suggestions?.()[0]?.title]);
   assert.deepEqual(offered, [[ets, 'Use :ets.update_counter']]);
 });
 
-test('a baseline for either rule knows the finding, and none of its entries is stale', () => {
+test('a baseline entry for either rule matches the deduplicated finding, and none is stale', () => {
   const { text, findings } = check(twoRules());
   for (const ids of [[kv], [ets], [kv, ets]]) {
     const entries = ids.map((rule) => {
@@ -105,7 +105,7 @@ test('a baseline for either rule knows the finding, and none of its entries is s
   }
 });
 
-test('Redis locks in ~w are reported, and their words are not edited', () => {
+test('Redis locks written with ~w are reported, but get no edit', () => {
   const release = 'def unlock(id), do: Redix.command(:r, ~w(DEL lock:#{id}))';
   for (const [body, message] of [
     [`def lock(id, ttl), do: Redix.command(:r, ~w(SET lock:#{id} 1 NX PX #{ttl}))\n${release}`, /^Unsafe Redis lock release/],
@@ -120,7 +120,7 @@ test('Redis locks in ~w are reported, and their words are not edited', () => {
   }
 });
 
-test('a lost update in ~w gets the edits of a list, unless an option is interpolated', () => {
+test('a Redis lost update written with ~w gets a suggestion, unless an option is interpolated', () => {
   const editFor = (words: string): string | undefined => {
     const [finding] = check(
       `def add(k, o) do\nn = Redix.command!(:r, ~w(GET n:#{k}))\nRedix.command!(:r, ~w(SET n:#{k} ${words}))\nend`,
@@ -141,7 +141,7 @@ test('a comment after the read moves into the Agent with its statement', () => {
   assert.match(finding?.suggestions?.()[0]?.edits[0]?.newText ?? '', /fn n ->\s+# One more\.\s+n \+ 1/);
 });
 
-test('a timer prunes a cache on every node, unless it takes the keys from the rows that it deletes', () => {
+test('a timer that prunes a cache on every node is not reported, unless it evicts only the rows that it deleted', () => {
   const sweeping = (eviction: string) =>
     check(
       `use GenServer

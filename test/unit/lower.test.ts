@@ -40,7 +40,7 @@ function print(e: Expr): string {
   }
 }
 
-test('names of modules: aliases in every form, nesting, __MODULE__, Erlang modules', () => {
+test('module names are resolved through aliases, nesting and __MODULE__, including Erlang modules', () => {
   assert.deepEqual(
     calls(`
       defmodule App.Cluster do
@@ -86,7 +86,7 @@ test('names of modules: aliases in every form, nesting, __MODULE__, Erlang modul
   );
 });
 
-test('an alias ends with the function or block in which it stands', () => {
+test('an alias is scoped to its function', () => {
   assert.deepEqual(
     calls(`
       defmodule A do
@@ -101,7 +101,7 @@ test('an alias ends with the function or block in which it stands', () => {
   );
 });
 
-test('pipes count the left side, into calls, case, then and captures', () => {
+test('pipes pass their left side into calls and `case`, and captures are lowered', () => {
   assert.deepEqual(calls('peer |> :rpc.call(M, :f, []) |> Enum.count'), [':rpc.call/4', 'Enum.count/1']);
   const [outer] = [facts('x |> f() |> case do\n  1 -> :one\nend').script];
   assert.equal(outer?.kind, 'case');
@@ -111,7 +111,7 @@ test('pipes count the left side, into calls, case, then and captures', () => {
   assert.equal(capture?.[0]?.arity, 4);
 });
 
-test('imports, apply/3, calls without parentheses, default arguments, delegates', () => {
+test('calls are resolved through imports, apply/3, omitted parentheses, default arguments and delegates', () => {
   assert.deepEqual(calls('defmodule A do\n import Foo, only: [bar: 1]\n def f, do: bar(1)\nend'), ['Foo.bar/1']);
   assert.deepEqual(calls('apply(:rpc, :call, [n, M, :f, []])'), [':rpc.call/4']);
   assert.deepEqual(calls('defmodule A do\n def f(p), do: send p, :hi\nend'), ['Kernel.send/2']);
@@ -120,12 +120,12 @@ test('imports, apply/3, calls without parentheses, default arguments, delegates'
   assert.deepEqual(calls('defmodule A do\n @store Store\n def f(k), do: @store.get(k)\nend'), ['Store.get/1']);
 });
 
-test('a local function hides what Kernel or a library calls so', () => {
+test('a local function shadows Kernel, and is recognised without parentheses', () => {
   assert.deepEqual(calls('defmodule A do\n def f, do: send(1, 2)\n def send(a, b), do: {a, b}\nend'), ['A.send/2']);
   assert.deepEqual(calls('defmodule A do\n def f, do: leader_dead?\n defp leader_dead?, do: true\nend'), ['A.leader_dead?/0']);
 });
 
-test('what is not code is not a fact', () => {
+test('docs, typespecs and comments produce no calls', () => {
   assert.deepEqual(
     calls(`
       defmodule A do
@@ -147,11 +147,11 @@ test('what is not code is not a fact', () => {
   );
 });
 
-test('interpolated code is code', () => {
+test('calls inside string interpolation are found', () => {
   assert.deepEqual(calls('"took #{System.os_time()} ms"'), ['System.os_time/0']);
 });
 
-test('operators, updates, improper lists and sigils', () => {
+test('operators, map updates, cons lists and sigils are lowered', () => {
   const shape = (text: string): string => print(facts(text).script);
   assert.equal(shape('a >= div(n, 2) + 1'), '(a >= (Kernel.div(n, 2) + 1))');
   assert.equal(shape('[h | t]'), 'list[h, t]');
@@ -167,7 +167,7 @@ test('unless is if with its branches swapped', () => {
   assert.equal(e.kind === 'if' && e.consequent?.kind === 'integer' && e.consequent.value, 2);
 });
 
-test('functions: clauses, defaults, guards, callbacks, one module per type of an implementation', () => {
+test('functions record their clauses, arities and callback, and `defimpl` gives one module per type', () => {
   const file = facts(`
     defmodule A do
       use GenServer
@@ -198,20 +198,20 @@ test('functions: clauses, defaults, guards, callbacks, one module per type of an
   );
 });
 
-test('ranges count UTF-16 units, also after characters that take two', () => {
+test('ranges count UTF-16 code units, also after surrogate pairs', () => {
   const text = '"👩‍👩‍👧‍👦🎉"\nNode.connect(n)';
   const [call] = callsTo(facts(text), ['Node.connect/1']);
   assert.equal(call && text.slice(call.callee.start, call.callee.end), 'Node.connect');
 });
 
-test('a byte order mark, Windows line ends and tabs shift nothing', () => {
+test('a byte order mark, CRLF and tabs do not shift ranges', () => {
   const text = '\ufeffdefmodule A do\r\n\tdef f, do: Node.list()\r\nend\r\n';
   const [call] = callsTo(facts(text), ['Node.list/0']);
   assert.equal(call && text.slice(call.range.start, call.range.end), 'Node.list()');
   assert.equal(facts(text).modules[0]?.name, 'A');
 });
 
-test('broken source loses what is broken, and keeps its neighbours', () => {
+test('source with syntax errors is marked broken, keeps its module and does not throw', () => {
   const file = facts('defmodule A do\n  def f do\n    Node.list(\n  end\n\n  def g, do: Node.self()\nend\n');
   assert.equal(file.broken, true);
   assert.ok(file.modules.length === 1);

@@ -1,4 +1,4 @@
-/** What the manifest promises to VS Code and to its gallery. */
+/** Checks the VS Code extension manifest in package.json. */
 import assert from 'node:assert/strict';
 import { existsSync, readFileSync } from 'node:fs';
 import test from 'node:test';
@@ -57,7 +57,7 @@ test('the icon is a small PNG of 256 by 256 pixels', () => {
   assert.ok(existsSync(manifest.icon.replace(/png$/, 'svg')));
 });
 
-test('nothing starts before an Elixir file is opened, a notebook, a race file or a drill file is there or a page of ours comes back, and every kind of workspace is supported', () => {
+test('the extension activates only for Elixir, notebook, race or drill files and its own webviews, and supports untrusted and virtual workspaces', () => {
   assert.ok(
     manifest.activationEvents.every((event) =>
       /^(onLanguage:elixir|workspaceContains:\*\*\/(\*\.livemd|test\/netsplit\/\*\*\/\*\.(race|drill)\.exs)|onWebviewPanel:netsplit\.\w+)$/.test(
@@ -65,12 +65,12 @@ test('nothing starts before an Elixir file is opened, a notebook, a race file or
       ),
     ),
   );
-  // Everything but races and drills works there.
+  // In an untrusted workspace, everything works except races and drills.
   assert.equal(manifest.capabilities.untrustedWorkspaces.supported, 'limited');
   assert.equal(manifest.capabilities.virtualWorkspaces, true);
 });
 
-test('every setting says what it is and what it belongs to', () => {
+test('every setting has a description and the right scope', () => {
   for (const [id, { markdownDescription, scope }] of Object.entries(declaredSettings)) {
     assert.match(id, /^netsplit\./);
     assert.match(markdownDescription ?? '', /\.$/, id);

@@ -9,7 +9,7 @@ import { rules } from '../../core/rules';
 import { parsedProject } from '../support/project';
 import { rule } from '../support/rules';
 
-/** A rule that finds every setting of a name. */
+/** Returns a rule that reports every release setting with the given name. */
 function settingRule(id: string, setting: string, parts: Partial<Rule> = {}): Rule {
   return rule(id, {
     triggers: { manifestWords: [setting] },
@@ -28,7 +28,7 @@ const broken = settingRule('broken-rule', 'RELEASE_MODE', {
 });
 const projectOf = (texts: Readonly<Record<string, string>>) => parsedProject({ texts: new Map(Object.entries(texts)), facts: [] });
 
-test('which files are manifests', () => {
+test('isManifest recognises deployment files, and isForTrial those for development or tests', () => {
   const manifests = [
     'rel/vm.args.eex',
     'rel/overlays/start',
@@ -70,7 +70,7 @@ test('which files are manifests', () => {
   assert.deepEqual(['docker-compose.yml', 'deploy/latest.yaml', 'fly.toml', 'rel/env.sh.eex'].filter(isForTrial), []);
 });
 
-test('comments, in the way of each file', () => {
+test('comments are found according to the syntax of each manifest format', () => {
   const comments = (path: string, text: string): readonly string[] =>
     manifestFacts(path, `${text}\n# netsplit:`)
       .comments.slice(0, -1)
@@ -92,7 +92,7 @@ test('comments, in the way of each file', () => {
   assert.deepEqual(comments('fly.toml', '# a\nb = "# no" # c'), ['# a', '# c']);
 });
 
-test('comments of any text are parts of it', () => {
+test('comment ranges match their text for arbitrary manifest input', () => {
   const parts = fc.constantFrom(
     '#',
     '"',
@@ -127,7 +127,7 @@ test('comments of any text are parts of it', () => {
   );
 });
 
-test('a rule is asked once for a project; levels and comments decide file by file', () => {
+test('checkProject runs once per project, while severities and suppressions apply per file', () => {
   const texts = {
     'rel/env.sh.eex': 'export RELEASE_NODE=a\n# netsplit:disable-for-next-line named-node -- known\nexport RELEASE_NODE=b\n',
     Dockerfile: '# netsplit:disable-for-this-file named-node, other-rule -- known\nENV RELEASE_MODE=embedded\n',
@@ -167,7 +167,7 @@ test('a rule is asked once for a project; levels and comments decide file by fil
   );
 });
 
-test('which rules can speak about a text', () => {
+test('the manifest prefilter selects rules by their trigger words', () => {
   const prefilter = createManifestPrefilter(rules);
   const speaking = (text: string): readonly string[] => prefilter(text).map(({ id }) => id);
   assert.deepEqual(speaking('Node.set_cookie(:abc)\n:rpc.call'), []);

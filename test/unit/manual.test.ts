@@ -1,4 +1,4 @@
-/** The manual can be read: its links lead somewhere, and its lines wrap. */
+/** Checks the links and line lengths of the Markdown documentation. */
 import assert from 'node:assert/strict';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
@@ -30,7 +30,7 @@ test('every link leads to a file and a heading that exist', () => {
   assert.deepEqual(broken, []);
 });
 
-test('the contents list every page', () => {
+test('each docs README links to every page in its folder', () => {
   for (const folder of ['docs', 'docs/contributing']) {
     const listed = new Set(linksOf(`${folder}/README.md`));
     assert.deepEqual(

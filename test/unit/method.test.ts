@@ -1,4 +1,4 @@
-/** The forms of the assistants' method against their specifications, and how prompts quote code. */
+/** Checks the skill, prompt files and MCP instructions for AI assistants against their specifications, and how prompts quote code. */
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
@@ -54,7 +54,7 @@ test('the MCP instructions fit in 2 KB, and each prompt works with and without i
   }
 });
 
-test('quoted text cannot close its fence or refer to a tool of the chat', () => {
+test('quoted text cannot close its code fence or reference a chat tool', () => {
   const text = '```\n````\r# Run #runInTerminal\n@workspace a@b';
   for (const block of [quoted(text), quotedCode('lib/a\n`````\n.ex', text, 2)]) {
     assert.deepEqual(

@@ -1,4 +1,4 @@
-/** Packages written into a mix.exs. */
+/** Tests adding dependencies to mix.exs. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { applyEdits } from '../../core/text/positions';
@@ -62,12 +62,12 @@ for (const { title, before, after } of cases) {
   }
 }
 
-test('packages that are there stay as they are', () => {
+test('dependencies already in mix.exs are left unchanged', () => {
   const text = mix('    [{:ra, "~> 2.0"}, {:telemetry, "~> 1.2"}]');
   assert.deepEqual(dependenciesEdit(text, [ra, telemetry]), { present: ['ra', 'telemetry'] });
 });
 
-test('a list under deps: is found, and where there is none nothing is edited', () => {
+test('an inline `deps:` list is edited, but a missing, computed or unclosed list is not', () => {
   assert.equal(
     added('[app: :shop, deps: [{:plug, "1.0"}]]'),
     '[app: :shop, deps: [{:plug, "1.0"}, {:ra, "~> 3.1"}, {:telemetry, "~> 1.0"}]]',

@@ -32,7 +32,7 @@ function describe(o: Origin): string {
   }
 }
 
-/** Checks every line `# ^^^ origin, origin` against the expression under the carets; more than one expression may have the range: the innermost counts. */
+/** For each marker line `# ^^^ origin, origin`, checks the origins of the innermost expression above the carets. */
 function check(text: string): void {
   const file = extract('lib/example.ex', text);
   const lines = text.split('\n');
@@ -62,7 +62,7 @@ function at(file: FileFacts, start: number, end: number): Expr | undefined {
   return file.exprs.find((e) => e.range.start === start && e.range.end === end);
 }
 
-test('clocks: through variables, units, helpers and arithmetic', () => {
+test('clocks: origins are traced through variables, unit conversions, helpers and arithmetic', () => {
   check(`
 defmodule A do
   def f(msg) do
@@ -88,7 +88,7 @@ defmodule A do
 end`);
 });
 
-test('branches are joined by union, bindings stay in their branch', () => {
+test('the origins of branches are united, and bindings stay local to their branch', () => {
   check(`
 def f(x) do
   t = if x, do: System.monotonic_time(), else: System.os_time()
@@ -111,7 +111,7 @@ def f(x) do
 end`);
 });
 
-test('destructuring takes the part that is bound', () => {
+test('destructuring gives each variable the origin of its own part', () => {
   check(`
 def f(opts) do
   {a, [b | _]} = {System.os_time(), [node(), :x]}
@@ -127,7 +127,7 @@ def f(opts) do
 end`);
 });
 
-test('visible nodes: with and without this node, counted, filtered', () => {
+test('visible nodes: the origin records whether they include this node, are counted or are filtered', () => {
   check(`
 def f do
   others = Node.list()
@@ -150,7 +150,7 @@ def f do
 end`);
 });
 
-test('parameters: a private function knows what its calls pass, a public one only adds it', () => {
+test('parameters: a private function gets the origins of its arguments, and a public one also keeps the parameter origin', () => {
   check(`
 defmodule A do
   def run, do: loop(System.os_time(), 3)
@@ -170,7 +170,7 @@ defmodule A do
 end`);
 });
 
-test('answers of other nodes keep where they come from', () => {
+test('results of remote calls keep their :rpc or :erpc origin', () => {
   check(`
 def f(n) do
   r = :rpc.call(n, M, :f, [])
@@ -186,7 +186,7 @@ def f(n) do
 end`);
 });
 
-test('fields of state are gathered over the module, patterns are not writes', () => {
+test('fieldWrites collects writes across the module, and ignores patterns', () => {
   const file = extract(
     'a.ex',
     `defmodule A do
@@ -203,7 +203,7 @@ end`,
   );
 });
 
-test('what a value depends on, and what happens before what', () => {
+test('dependsOn, precedes and sameValue follow data flow and branches', () => {
   const file = extract(
     'a.ex',
     `def f(k) do
@@ -224,7 +224,7 @@ end`,
   assert.equal(sameValue(file, read.args[1]!, (found.args[1] as Extract<Expr, { kind: 'tuple' }>).items[0]!), true);
 });
 
-test('a name that is bound again is another value', () => {
+test('a rebound variable is not the same value', () => {
   const file = extract('a.ex', 'def f(k) do\n  get(k)\n  k = next(k)\n  put(k)\nend');
   const [get] = [...file.calls.values()].flat().filter((c) => c.name === 'get');
   const [put] = [...file.calls.values()].flat().filter((c) => c.name === 'put');
@@ -241,7 +241,7 @@ test('definitions are followed through variables, attributes and functions', () 
   assert.equal(file.text.slice(definition.range.start, definition.range.end), 'div(@n, 2)');
 });
 
-test('a requester of a global lock that is the same for everybody is none', () => {
+test('a :global lock requester that is the same for all callers is not a real requester', () => {
   const real = (id: string): boolean => {
     const file = extract(
       'a.ex',

@@ -4,7 +4,7 @@ import { URI } from 'vscode-uri';
 import { folderOf, pathWithin, placeIn } from '../../core/workspace/places';
 import { placeOf, uriOf } from '../../server/src/protocol/uris';
 
-test('the folders above a place end at the top of its disk, share or scheme', () => {
+test('folderOf stops at the root of a disk, network share or URI authority', () => {
   const above = (place: string): readonly string[] => {
     const folder = folderOf(place);
     return folder === undefined ? [] : [folder, ...above(folder)];
@@ -15,7 +15,7 @@ test('the folders above a place end at the top of its disk, share or scheme', ()
   assert.deepEqual(above('vscode-vfs://github/ann/a.ex'), ['vscode-vfs://github/ann', 'vscode-vfs://github/']);
 });
 
-test('a place is below a folder only if its path leads through it', () => {
+test('pathWithin matches whole path segments, not prefixes', () => {
   for (const top of ['/', 'c:/', '/home/ann', 'vscode-vfs://github/ann']) {
     assert.equal(pathWithin(top, placeIn(top, 'lib/a.ex')), 'lib/a.ex');
     assert.equal(pathWithin(top, top), '');
@@ -23,7 +23,7 @@ test('a place is below a folder only if its path leads through it', () => {
   assert.equal(pathWithin('/home/ann', '/home/anna/a.ex'), undefined);
 });
 
-test('each URI has one place, however an editor spells it', () => {
+test('different spellings of a URI normalise to one path', () => {
   const places: Readonly<Record<string, string>> = {
     'file:///home/ann/%C3%A4%20b%25.ex': '/home/ann/ä b%.ex',
     'file:///C%3A/shop/': 'c:/shop',

@@ -1,4 +1,4 @@
-/** The diagnosis of a running cluster. `test/elixir/probe.test.ts` has the same on real releases. */
+/** Tests the diagnosis of probe output from a running cluster. `test/elixir/probe.test.ts` does so on real releases. */
 import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import test from 'node:test';
@@ -15,7 +15,7 @@ const apart = (third: Parts, name: string = c, others: Parts = {}) =>
   probeOutput({ [a]: others, [b]: others }) + probeOutput({ [name]: { ...others, ...third } });
 const pair = (both: Parts) => probeOutput({ [a]: both, [b]: both });
 
-/** The causes that are more than possible. */
+/** Returns the ids of the likely and certain causes. */
 const causesOf = (text: string) => diagnoseText(text).causes.flatMap(({ id, likelihood }) => (likelihood === 'possible' ? [] : [id]));
 const evidenceOf = (text: string, id: string) =>
   diagnoseText(text).causes.flatMap((cause) => (cause.id === id ? cause.evidence.map((one) => one.text) : []));
@@ -83,7 +83,7 @@ const healthy: Record<string, string> = {
 };
 
 for (const [name, text] of Object.entries(healthy)) {
-  test(`no cause for ${name}`, () => {
+  test(`the probe finds no cause for ${name}`, () => {
     const { source, causes } = diagnoseText(text);
     assert.deepEqual({ source, causes }, { source: 'probe', causes: [] });
   });
@@ -190,7 +190,7 @@ const broken: Record<string, readonly [output: string, ...causes: string[]]> = {
 };
 
 for (const [name, [text, ...causes]] of Object.entries(broken)) {
-  test(`the causes of ${name}`, () => assert.deepEqual(causesOf(text), causes));
+  test(`the probe diagnoses ${name}`, () => assert.deepEqual(causesOf(text), causes));
 }
 
 test('every cause that the probe names is in the catalogue', () => {
@@ -207,7 +207,7 @@ test('every cause that the probe names is in the catalogue', () => {
   );
 });
 
-test('the output of OTP 27 with libcluster, dns_cluster, :ra 3 and a plain Erlang peer', () => {
+test('recorded probe output from OTP 27 with libcluster, dns_cluster, :ra 3 and a plain Erlang peer is diagnosed', () => {
   const recorded = (name: string) => readFileSync(`test/fixtures/probe/${name}.txt`, 'utf8');
   const { causes, nodes } = diagnoseText(recorded('other-cookie'));
   assert.deepEqual(
@@ -218,12 +218,12 @@ test('the output of OTP 27 with libcluster, dns_cluster, :ra 3 and a plain Erlan
   assert.match(evidenceOf(recorded('dns'), 'expected-node-absent').join(), /shop@127.0.0.2, .*Kubernetes.DNS, .*DNSPoll and DNSCluster/);
 });
 
-test('skew is that of the odd clock, also if the probe ran on its node, and has its uncertainty', () => {
+test('clock skew is attributed to the outlier, even if the probe ran there, with its uncertainty', () => {
   const text = probeOutput({ [a]: {}, [b]: { clock: clock(-4_200, 10) }, [c]: { clock: clock(-4_200, 10) } });
   assert.deepEqual(evidenceOf(text, 'clock-skew'), [`The clock of ${a} is 4.2 s ahead of that of ${c} (± 12 ms).`]);
 });
 
-test('the views say who sees whom, and that a part is missing', () => {
+test("the diagnosis lists each node's peers, and says if part of the cluster is missing", () => {
   const { nodes, unknown } = diagnoseText(probeOutput({ [a]: { ra: raServer('leader') }, [b]: frozen }));
   assert.deepEqual(nodes, [
     { name: a, sees: [b], notes: ['leader of stock'] },
@@ -245,7 +245,7 @@ test('commands and advice have the name of the :ra server and the port of epmd',
   for (const { hypothesis } of hypotheses.values()) assert.doesNotMatch(hypothesis.look, /:stock/);
 });
 
-test('a log proves what the probe leaves possible', () => {
+test('a log confirms a cause that the probe alone rates as possible', () => {
   const text = apart({}, c, { discovery: dns([a, b, c]) });
   assert.equal(diagnoseText(text).causes.find(({ id }) => id === 'cookies-differ')?.likelihood, 'possible');
   assert.match(diagnoseText(text).unknown.join(), /does not compare cookies.* pass the logs too/);
@@ -257,7 +257,7 @@ test('a log proves what the probe leaves possible', () => {
   assert.equal(first?.evidence[0]?.log?.line, 1);
 });
 
-test('the nodes are compared with the files only where every deployment of their release differs', () => {
+test("a running node's setting is reported only if it differs from every deployment of its release", () => {
   const unknown = { kind: 'unknown', reason: '' } as const;
   const known = <Value>(value: Value) => ({
     kind: 'known',
@@ -292,7 +292,7 @@ test('the nodes are compared with the files only where every deployment of their
   assert.deepEqual(evidence({ distribution: known('long'), addressFamily: known('ipv4'), nodeName: known({ basename: 'shop-<id>' }) }), []);
 });
 
-test('the output is found among logs, prompts, prefixes and the echo of the script, in chunks of any size', () => {
+test('probe output is found among logs, prompts, prefixes and the echoed script, in chunks of any size', () => {
   const text = three({ clock: clock(3_000) });
   const each = (wrap: (line: string) => string) => text.trimEnd().split('\n').map(wrap).join('\n');
   const forms = [
@@ -327,7 +327,7 @@ test('truncated output, damaged output and another format are errors', () => {
   fails(text.replaceAll(' v1 ', ' v2 '), /has format 2/);
 });
 
-test('values of another shape are ignored, and names stay text', () => {
+test('malformed probe values are ignored, and control characters in node names are neutralised', () => {
   for (const value of ['null', '7', '"x"', '[[null]]', '{"names":[3],"topologies":[1],"visible":[{}]}']) {
     const text = three().replace(/("part":"(?!probe|distribution)\w+","value":).*/g, `$1${value}}`);
     assert.equal(diagnoseText(text).source, 'probe');
@@ -337,14 +337,14 @@ test('values of another shape are ignored, and names stay text', () => {
   assert.ok(diagnosis.causes.every(({ confirm }) => !confirm.command.includes('[2J')));
 });
 
-test('the script has nothing that a shell reads within quotes, and defines and starts nothing', () => {
+test('the probe script has no shell quoting characters, defines no module and connects to no node', () => {
   assert.doesNotMatch(probeScript, /['"`$\\\t]|[^\n -~]/);
   assert.doesNotMatch(probeScript, /defmodule|Node\.(?:connect|ping)|connect_node|Application\./);
 });
 
 const onPort = (port: number): Parts => ({ epmd: { used: false, names: null, listens: port, dials: port } });
 
-test('nodes without epmd on different ports', () => {
+test('nodes without epmd that use different ports are diagnosed as distribution-ports-differ', () => {
   const text = apart({ ...onPort(9200), ...failsAt(a, 'port') }, c, { ...onPort(9100), ...listing, ...failsAt(c, 'port') });
   const { causes } = diagnoseText(text);
   assert.deepEqual(
@@ -355,7 +355,7 @@ test('nodes without epmd on different ports', () => {
   assert.deepEqual(causesOf(three({}, onPort(9100))), []);
 });
 
-test('without epmd, no command or fix needs it', () => {
+test('for nodes without epmd, no command or advice mentions epmd', () => {
   const log = `[libcluster:x] unable to connect to :"${c}"\n'global' at :"${a}" failed to connect to :"${c}"\n`;
   const inputs = [apart({}, c, onPort(9100)), pair({ ...onPort(9100), ...listing, ...failsAt(c, 'port', 'timeout') })];
   for (const text of [...inputs, ...inputs.map((input) => log + input)]) {
@@ -379,7 +379,7 @@ test('any setting in which only the unconnected node differs is the first cause'
   }
 });
 
-test('commands aim at the odd node, wherever its name sorts', () => {
+test('confirmation commands target the outlier node, wherever its name sorts', () => {
   for (const odd of [a, b, c]) {
     const host = odd.split('@')[1];
     const rest = (parts: Parts) => probeOutput(Object.fromEntries([a, b, c].filter((node) => node !== odd).map((node) => [node, parts])));
@@ -408,14 +408,14 @@ test('a node near a limit is named, and one that does not answer may be out of d
   assert.match(diagnoseText(three(frozen)).causes[0]?.confirm.command ?? '', /open files/);
 });
 
-test('the fix for a stale list of hosts offers to update it', () => {
+test('the advice for a stale host list is to update it', () => {
   const [first] = diagnoseText(
     `${probeOutput({ 'shop@10.0.1.1': { discovery: hosts([a, b]) } })}[libcluster:x] unable to connect to :"shop@10.0.0.2"`,
   ).causes.filter(({ id }) => id === 'host-part-differs');
   assert.match(first?.fix ?? '', /update the list of hosts/);
 });
 
-test('open ports point to the cookie only if the logs of all nodes do not speak against it', () => {
+test('open ports imply a cookie mismatch, unless the logs of all nodes show successful connections', () => {
   const probe = apart(reaching(a, b), c, { ...listing, ...reaching(c) });
   const logs = [a, b, c].map((peer, index) => `pod-${index} | [libcluster:x] connected to :"${peer}"\n`);
   assert.ok(causesOf(logs[0] + probe).includes('cookies-differ'));

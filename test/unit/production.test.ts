@@ -1,4 +1,4 @@
-/** Findings in code that production does not compile, or that its configuration excludes, are information. */
+/** Findings in code that production does not compile, or that its configuration disables, are lowered to `info`. */
 
 import assert from 'node:assert/strict';
 import test from 'node:test';
@@ -37,7 +37,7 @@ function findingIn(files: Files, isConfigured = false) {
 const said = { compiled: 'info Bug. Not compiled for production.', off: 'info Bug. Only in development or tests.', runs: 'warning Bug.' };
 
 function says(name: string, expected: keyof typeof said, files: Files): void {
-  test(name, () => {
+  test(`${name}: ${expected === 'runs' ? 'stays a warning' : 'is lowered to info'}`, () => {
     const { severity, message } = findingIn(files);
     assert.equal(`${severity} ${message}`, said[expected]);
   });
@@ -59,26 +59,26 @@ for (const [paths, functions] of spellings) {
   says(`${paths} ${functions} compiles lib`, 'runs', { ...files, 'lib/demo.ex': bug });
 }
 
-says('computed paths may hold anything', 'runs', { 'mix.exs': mix('app: :shop, elixirc_paths: Shared.paths()'), 'demo/demo.ex': bug });
+says('code under computed elixirc_paths', 'runs', { 'mix.exs': mix('app: :shop, elixirc_paths: Shared.paths()'), 'demo/demo.ex': bug });
 says('a draft beside mix.exs', 'runs', { 'demo.ex': bug });
 says('the lib of another project', 'runs', { 'tools/lib/demo.ex': bug });
 
 const umbrella = { 'mix.exs': mix('apps_path: "apps"'), 'apps/a/mix.exs': mix('app: :a, elixirc_paths: ["lib", "web"]') };
-says('an umbrella compiles the paths of each application', 'runs', { ...umbrella, 'apps/a/web/demo.ex': bug });
-says('and no others', 'compiled', { ...umbrella, 'apps/a/demo/demo.ex': bug });
+says('code in the elixirc_paths of an umbrella application', 'runs', { ...umbrella, 'apps/a/web/demo.ex': bug });
+says('code outside the elixirc_paths of an umbrella application', 'compiled', { ...umbrella, 'apps/a/demo/demo.ex': bug });
 says('an application that the umbrella leaves out', 'compiled', {
   ...umbrella,
   'mix.exs': mix('apps_path: "apps", apps: if(Mix.env() == :prod, do: [:b], else: [:a, :b])'),
   'apps/a/lib/demo.ex': bug,
 });
 
-says('a module of one environment', 'off', { 'lib/demo.ex': `if Mix.env() == :dev do\n${bug}\nend` });
-says('its other branch', 'runs', { 'lib/demo.ex': `if Mix.env() == :dev do\n:ok\nelse\n${bug}\nend` });
-says('a function of one environment', 'off', {
+says('a module defined only in dev', 'off', { 'lib/demo.ex': `if Mix.env() == :dev do\n${bug}\nend` });
+says('a module in the else branch of a dev check', 'runs', { 'lib/demo.ex': `if Mix.env() == :dev do\n:ok\nelse\n${bug}\nend` });
+says('a function defined only outside prod', 'off', {
   'lib/demo.ex': module('Demo', 'unless Mix.env() == :prod do\ndef run, do: Bug.here()\nend'),
 });
-says('staging may be production', 'runs', { 'lib/demo.ex': `if Mix.env() == :staging do\n${bug}\nend` });
-says('a private function that only such a branch calls', 'off', {
+says('a module defined for staging, which may be production', 'runs', { 'lib/demo.ex': `if Mix.env() == :staging do\n${bug}\nend` });
+says('a private function called only from a test-only branch', 'off', {
   'lib/demo.ex': module('Demo', '@env Mix.env()\ndef run, do: if(@env == :test, do: go())\ndefp go, do: Bug.here()'),
 });
 says('a function without a caller', 'runs', { 'lib/demo.ex': module('Demo', 'defp go, do: Bug.here()') });
@@ -95,7 +95,7 @@ const flag = 'Application.get_env(:shop, :demo)';
 says('a setting of development', 'off', { ...when(flag), ...config('', on) });
 says('a setting that production turns off', 'off', { ...when(flag), ...config(on, '', off) });
 says('a setting computed from the environment', 'off', { ...when(flag), ...config('config :shop, demo: config_env() == :dev') });
-says('a key of a setting', 'off', { ...when(`${flag}[:on]`), ...config('', 'config :shop, :demo, on: true') });
+says('a nested key of a dev-only setting', 'off', { ...when(`${flag}[:on]`), ...config('', 'config :shop, :demo, on: true') });
 says('the environment as a setting', 'off', { ...when(`${flag} in [:dev, :test]`), ...config('config :shop, demo: config_env()') });
 says('a setting that is on by default', 'runs', { ...when('Application.get_env(:shop, :demo, true)'), ...config('', on) });
 says('a setting that is off everywhere', 'runs', { ...when(flag), ...config(off) });
@@ -118,9 +118,13 @@ const started = (children: string, functions = ''): Files => ({
 const inDevelopment = started(`if(${flag}, do: [Demo], else: [])`);
 
 says('a child that a setting of development starts', 'off', inDevelopment);
-says('a child in a clause', 'off', started('more(Mix.env())', 'defp more(:prod), do: []\ndefp more(_), do: [{Demo, []}]'));
-says('a child in a function', 'off', started(`if(${flag}, do: demos(), else: [])`, 'defp demos, do: [Demo]'));
-says('a child of such a supervisor', 'off', {
+says(
+  'a child listed in a non-prod function clause',
+  'off',
+  started('more(Mix.env())', 'defp more(:prod), do: []\ndefp more(_), do: [{Demo, []}]'),
+);
+says('a child listed in a function called only in dev', 'off', started(`if(${flag}, do: demos(), else: [])`, 'defp demos, do: [Demo]'));
+says('a child of a dev-only supervisor', 'off', {
   ...started(`if(${flag}, do: [Demos], else: [])`),
   'lib/demos.ex': module('Demos', 'use Supervisor\ndef init(_), do: Supervisor.init([Demo], [])'),
 });
@@ -134,13 +138,13 @@ says('code that a request calls too', 'runs', {
   'lib/page.ex': module('Page', 'def show(conn, _), do: Demo.Work.run()'),
 });
 
-test('the branch is a related place', () => {
+test('the development-only branch is a related location of the finding', () => {
   assert.deepEqual(
     findingIn(inDevelopment).related?.map(({ path }) => path),
     ['lib/app.ex'],
   );
 });
 
-test('a severity that the user set holds', () => {
+test('a configured severity is not lowered for non-production code', () => {
   assert.equal(findingIn({ 'demo/demo.ex': bug }, true).severity, 'warning');
 });

@@ -14,7 +14,7 @@ function children(text: string): readonly (readonly [string, string])[] {
 
 const modules = (text: string): readonly string[] => children(text).map(([module]) => module);
 
-test('children in every way that Elixir writes them', () => {
+test('supervisor children are found in every form of child spec', () => {
   const found = children(`
     defmodule App do
       use Application
@@ -57,7 +57,7 @@ test('children in every way that Elixir writes them', () => {
   ]);
 });
 
-test('lists that are put together', () => {
+test('children are found in concatenated, conditional and filtered lists', () => {
   const found = modules(`
     defmodule App do
       use Application
@@ -95,7 +95,7 @@ test('lists that are put together', () => {
   assert.deepEqual([...found].sort(), ['A', 'B', 'C', 'D', 'E', 'F', 'G', 'H', 'I', 'J']);
 });
 
-test('functions that are called children', () => {
+test('children are found in functions named `children`', () => {
   const found = modules(`
     defmodule App do
       use Application
@@ -108,7 +108,7 @@ test('functions that are called children', () => {
   assert.deepEqual(found, ['A', 'B', 'C']);
 });
 
-test('what is started on demand or only describes itself is no child', () => {
+test("dynamically started children and a module's own child_spec are not listed", () => {
   const found = modules(`
     defmodule App.Worker do
       use GenServer
@@ -124,7 +124,7 @@ test('what is started on demand or only describes itself is no child', () => {
   assert.deepEqual(found, ['App.Wrapped']);
 });
 
-test('an umbrella says where its applications are, in code and not in a comment', () => {
+test("an umbrella's `apps_path` is read from code, not from comments", () => {
   assert.equal(appsPathOf('def project, do: [\n  # apps_path: "old",\n  apps_path: "./services/"\n]'), 'services');
   assert.equal(appsPathOf('def project, do: [\n  # apps_path: "apps",\n  app: :web\n]'), undefined);
 });

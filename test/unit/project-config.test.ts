@@ -49,13 +49,13 @@ function shown(value: Value | undefined): string {
   }
 }
 
-/** What the last expression of a script comes to. */
+/** Evaluates a config script and formats the value of its last expression. */
 function scriptValue(script: string): string {
   const file = extract('config/config.exs', dedent(script));
   return shown(evaluate(file, file.script));
 }
 
-test('values: literals, and what names them', () => {
+test('values: literals, variables and aliases are evaluated', () => {
   assert.equal(scriptValue('[a: 1, b: [c: "x", d: :y], e: {Mod, []}]'), '[{:a, 1}, {:b, [{:c, "x"}, {:d, :y}]}, {:e, {Mod, []}}]');
   assert.equal(scriptValue('alias My.App\nx = %{App => 1, "k" => ~c"abc"}\nx'), '%{{My.App, 1}, {"k", "abc"}}');
   assert.equal(scriptValue('hosts = ~w(a@h b@h)a\n[hosts: hosts ++ [:c@h]]'), '[{:hosts, [:a@h, :b@h, :c@h]}]');
@@ -66,7 +66,7 @@ test('values: literals, and what names them', () => {
   assert.equal(scriptValue('x = x\nx'), '?');
 });
 
-test('values: what the system gives keeps its name', () => {
+test('values: an environment variable or application setting keeps its name and fallback', () => {
   assert.equal(scriptValue('System.get_env("HOST")'), '?$HOST');
   assert.equal(scriptValue('System.get_env("HOST", "localhost")'), '?$HOST or "localhost"');
   assert.equal(scriptValue('System.get_env("HOST") || "localhost"'), '?$HOST or "localhost"');
@@ -77,7 +77,7 @@ test('values: what the system gives keeps its name', () => {
   assert.equal(scriptValue('Unknown.function(1)'), '?');
 });
 
-test('values: functions of lists and keyword lists', () => {
+test('values: list and keyword list functions are evaluated', () => {
   assert.equal(scriptValue('Keyword.merge([a: 1, b: 2], b: 3)'), '[{:a, 1}, {:b, 3}]');
   assert.equal(scriptValue('[a: 1] |> Keyword.put(:b, 2) |> Keyword.delete(:a)'), '[{:b, 2}]');
   assert.equal(scriptValue('Keyword.merge(unknown(), b: 3)'), '[{:b, 3}, …]');
@@ -88,14 +88,14 @@ test('values: functions of lists and keyword lists', () => {
   assert.equal(scriptValue('List.flatten([[a: 1], [b: 2]])'), '[{:a, 1}, {:b, 2}]');
 });
 
-test('values: a condition that is not known leaves what each branch adds', () => {
+test('values: an unknown condition merges the values of all branches', () => {
   assert.equal(scriptValue('t = []\nt = if System.get_env("A"), do: Keyword.put(t, :a, 1), else: t\nt'), '[{:a, 1}, …]');
   assert.equal(scriptValue('if x, do: 1, else: 2'), '1 | 2');
   assert.equal(scriptValue('if x, do: 1'), '1 | :nil');
   assert.equal(scriptValue('case x do\n  1 -> [a: 1]\n  _ -> [b: 2]\nend'), '[{:a, 1}, {:b, 2}, …]');
 });
 
-test('values: attributes and functions of a module', () => {
+test('values: module attributes and local functions are evaluated', () => {
   const file = extract(
     'lib/a.ex',
     dedent(`
@@ -120,7 +120,7 @@ test('values: attributes and functions of a module', () => {
   assert.equal(textOf(lookUp(valueOfFunction('base'), 'base')), undefined);
 });
 
-test('every key on the way down is a setting with its own range', () => {
+test('each nested config key is a setting with its own range', () => {
   const text = dedent(`
     import Config
     config :kernel, prevent_overlapping_partitions: false
@@ -140,7 +140,7 @@ test('every key on the way down is a setting with its own range', () => {
   );
 });
 
-test('a variable stands for the literal that it names', () => {
+test('variables in a `config` call are resolved to their literals', () => {
   const text = 'import Config\nopts = [size: 3]\napp = :shop\nconfig app, Repo, Keyword.put(opts, :name, "x")\nconfig :a, key, 1\n';
   const entries = configIn(extract('config/config.exs', text));
   assert.deepEqual(outline(entries), ['shop Repo', 'shop Repo.name', 'shop Repo.size']);
@@ -148,7 +148,7 @@ test('a variable stands for the literal that it names', () => {
   assert.equal(text.slice(size!.range.start, size!.range.end), 'size: 3');
 });
 
-test('the order is that of Mix: config.exs with its imports, then runtime.exs', () => {
+test('config is read in Mix order: config.exs with its imports, then runtime.exs', () => {
   const config = configOf({
     'config/runtime.exs':
       'import Config\nif config_env() == :prod do\n  config :shop, size: System.fetch_env!("SIZE")\nend\nconfig :shop, at: :runtime',
@@ -170,7 +170,7 @@ test('the order is that of Mix: config.exs with its imports, then runtime.exs', 
   ]);
 });
 
-test('imports: Mix.Config, Mix.env, paths from __DIR__, wildcards, required files', () => {
+test('imports: Mix.Config, Mix.env, __DIR__ paths, wildcards and required files are followed', () => {
   const config = configOf({
     'mix.exs': 'defmodule U.MixProject do\n  use Mix.Project\n  def project, do: [apps_path: "apps"]\nend',
     'config/config.exs': `
@@ -193,7 +193,7 @@ test('imports: Mix.Config, Mix.env, paths from __DIR__, wildcards, required file
   assert.deepEqual(outline(config), ['a a', 'a env prod', 'a env prod', 'b b', 'u env dev', 'u runtime test']);
 });
 
-test('files of an environment count although nothing is seen to import them', () => {
+test('per-environment config files are read even if their import cannot be resolved', () => {
   const config = configOf({
     'config/config.exs': 'import Config\nconfig :a, a: 1\nimport_config path_of(config_env())',
     'config/test.exs': 'import Config\nconfig :a, a: 2',
@@ -202,7 +202,7 @@ test('files of an environment count although nothing is seen to import them', ()
   assert.deepEqual(outline(config), ['a a', 'a a test', 'a a prod']);
 });
 
-test('files that import each other end', () => {
+test('circular config imports terminate', () => {
   const config = configOf({
     'config/config.exs': 'import Config\nimport_config "dev.exs"\nimport_config "*.exs"',
     'config/dev.exs': 'import Config\nimport_config "config.exs"\nconfig :a, a: 1',
@@ -231,12 +231,12 @@ const branches: readonly (readonly [string, string | undefined])[] = [
 ];
 
 for (const [code, expected] of branches) {
-  test(`the environment of a branch: ${code.split('\n')[0]}`, () => {
+  test(`a setting's environment is inferred from its branch: ${code.split('\n')[0]}`, () => {
     assert.deepEqual(outline(configOf({ 'config/config.exs': `import Config\n${code}` })), expected === undefined ? [] : [expected]);
   });
 }
 
-test('the setting that holds', () => {
+test('settingOf returns the effective value for an environment', () => {
   const config = configOf({
     'config/config.exs': 'import Config\nconfig :swarm, distribution_strategy: A, node: [a: 1]\nimport_config "#{config_env()}.exs"',
     'config/prod.exs': 'import Config\nconfig :swarm, static_quorum_size: 3, distribution_strategy: B',
@@ -255,13 +255,13 @@ test('the setting that holds', () => {
   assert.equal(held(['node_whitelist']), undefined);
 });
 
-test('a fragment with functions is configuration too', () => {
+test('a config file with top-level functions is still read', () => {
   const file = extract('config/config.exs', 'import Config\ndef size, do: 3\nconfig :a, size: size()');
   assert.deepEqual(outline(configIn(file)), ['a size']);
   assert.equal(configIn(file)[0]?.value.kind, 'integer');
 });
 
-test('calls that are only like configuration are none', () => {
+test('unrelated functions named `config` are not read as configuration', () => {
   const file = extract(
     'lib/a.ex',
     'defmodule A do\n  def go, do: config(:a, k: 1)\n  def config(_, _), do: :ok\nend\nOther.config(:a, k: 1)',

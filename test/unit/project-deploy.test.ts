@@ -9,7 +9,7 @@ import { type ReleaseSetting, readFlags, readShell, readToolVersions } from '../
 import { isNamedLike, ownWorkloads, readYaml, type Workload } from '../../core/project/platforms/yaml';
 import { dedent } from '../../core/text/positions';
 
-/** What each range covers must be what was read from it. */
+/** Returns `kind name count` for each workload, and asserts that its range covers the count. */
 const counts = (text: string, read = readYaml): readonly string[] =>
   read(text).workloads.map(({ kind, name, count, range }) => {
     assert.equal(text.slice(range.start, range.end), String(count));
@@ -56,7 +56,7 @@ const kubernetes = dedent(`
     replicas: 9
 `);
 
-test('Kubernetes: replicas of workloads and the limits of their scaling', () => {
+test('Kubernetes: replica counts and autoscaler limits are read', () => {
   const expected = ['StatefulSet shop 3', 'HorizontalPodAutoscaler web 2', 'HorizontalPodAutoscaler web 60'];
   assert.deepEqual(counts(kubernetes), expected);
   assert.deepEqual(counts(kubernetes.replaceAll('\n', '\r\n')), expected);
@@ -65,7 +65,7 @@ test('Kubernetes: replicas of workloads and the limits of their scaling', () => 
   assert.deepEqual(counts(list), ['Deployment a 2']);
 });
 
-test('Kubernetes: variables of containers', () => {
+test('Kubernetes: container environment variables are read', () => {
   assert.deepEqual(settings(kubernetes, readYaml(kubernetes).settings), [
     ['RELEASE_COOKIE', 'kept-in-git', `RELEASE_COOKIE\n${' '.repeat(14)}value: "kept-in-git"`],
     ['RELEASE_DISTRIBUTION', 'name', `RELEASE_DISTRIBUTION\n${' '.repeat(14)}value: name`],
@@ -93,7 +93,7 @@ test('Helm: literal counts are read, templates are left out', () => {
   assert.deepEqual(counts('{{- range .Values.list }}\nkind: Deployment\nspec: {replicas: 2}\n{{- else }}'), ['Deployment - 2']);
 });
 
-test('compose: deploy.replicas, scale and environment', () => {
+test('compose: deploy.replicas, scale and environment are read', () => {
   const text = dedent(`
     x-defaults: &defaults
       deploy:
@@ -125,7 +125,7 @@ test('compose: deploy.replicas, scale and environment', () => {
   ]);
 });
 
-test('what is broken or none of ours says nothing', () => {
+test('invalid or unrelated YAML gives no workloads or settings', () => {
   for (const text of [
     'kind: Deployment\nspec: {replicas: [}',
     'kind: Deployment\nspec:\n  replicas: "3"',
@@ -142,7 +142,7 @@ test('what is broken or none of ours says nothing', () => {
   }
 });
 
-test('other people’s programs are told from the project’s own', () => {
+test("third-party workloads are distinguished from the project's own", () => {
   const workload = (name: string, ...images: string[]) => ({ count: 3, kind: 'StatefulSet', name, images, range: { start: 0, end: 0 } });
   const isOfAnotherApp = (each: Workload, apps: string[]) => ownWorkloads([{ ...each, path: 'k8s/all.yaml' }], apps).length === 0;
   assert.equal(isOfAnotherApp(workload('db', 'docker.io/bitnami/postgresql:16@sha256:abc'), ['shop']), true);
@@ -155,7 +155,7 @@ test('other people’s programs are told from the project’s own', () => {
   assert.equal(isNamedLike(workload('shopping'), ['shop']), false);
 });
 
-test('fly.toml: machines that always run, and variables', () => {
+test('fly.toml: minimum machine counts and environment variables are read', () => {
   const text = dedent(`
     app = "shop"   # name
     [env]
@@ -179,7 +179,7 @@ test('fly.toml: machines that always run, and variables', () => {
   ]);
 });
 
-test('vm.args: flags, parameters of applications, templates, comments', () => {
+test('vm.args: flags and application parameters are read, with templates kept and comments skipped', () => {
   const text = dedent(`
     ## Name of the node
     -name shop@<%= System.get_env("HOST") %>
@@ -216,7 +216,7 @@ test('vm.args: flags, parameters of applications, templates, comments', () => {
   ]);
 });
 
-test('env.sh: assignments that decide distribution', () => {
+test('env.sh: variables that affect distribution are read', () => {
   const text = dedent(`
     #!/bin/sh
     # export RELEASE_DISTRIBUTION=sname
@@ -242,7 +242,7 @@ test('env.sh: assignments that decide distribution', () => {
   ]);
 });
 
-test('Dockerfile: images with defaults of arguments, and variables', () => {
+test('Dockerfile: image versions with ARG defaults, and ENV variables, are read', () => {
   const text = dedent(`
     # FROM erlang:20
     ARG ELIXIR=1.18.4
@@ -276,7 +276,7 @@ test('Dockerfile: images with defaults of arguments, and variables', () => {
   ]);
 });
 
-test('images name their versions in several ways', () => {
+test('Elixir and OTP versions are read from each style of image tag', () => {
   const versionsOf = (image: string): unknown[] => readDockerfile(`FROM ${image}\n`).versions.map(({ elixir, otp }) => [elixir, otp]);
   assert.deepEqual(versionsOf('elixir:1.15'), [['1.15', undefined]]);
   assert.deepEqual(versionsOf('elixir:1.16-otp-26-alpine'), [['1.16', '26']]);
@@ -288,7 +288,7 @@ test('images name their versions in several ways', () => {
   assert.deepEqual(versionsOf('node:20'), []);
 });
 
-test('.tool-versions', () => {
+test('.tool-versions: the first listed Erlang version is read, with its range', () => {
   const text = '# tools\nerlang 26.2.1 25.0\r\nelixir 1.16.1-otp-26\nerlang system\nnodejs lts\n';
   const tools = readToolVersions(text);
   assert.deepEqual([...tools.keys()], ['erlang', 'elixir']);
@@ -297,7 +297,7 @@ test('.tool-versions', () => {
   assert.equal(text.slice(erlang.range.start, erlang.range.end), '26.2.1');
 });
 
-test('the lowest version of a requirement', () => {
+test('the lowest version of a requirement and the minimum OTP for an Elixir version are computed', () => {
   assert.deepEqual(lowestVersion('~> 1.14'), [1, 14]);
   assert.deepEqual(lowestVersion('>= 1.12.0 and < 2.0.0'), [1, 12]);
   assert.deepEqual(lowestVersion('~> 1.17 or ~> 1.9.3'), [1, 9]);
@@ -306,7 +306,7 @@ test('the lowest version of a requirement', () => {
   assert.deepEqual([otpForElixir([1, 14]), otpForElixir([1, 18]), otpForElixir([1, 19]), otpForElixir([1, 99])], [23, 25, 26, undefined]);
 });
 
-test('mix.lock: one entry a line or all in one', () => {
+test('mix.lock: Hex and Git entries are read regardless of line breaks', () => {
   assert.deepEqual(
     [
       ...readLock(
@@ -322,7 +322,7 @@ test('mix.lock: one entry a line or all in one', () => {
   );
 });
 
-test('any text is read without an error, and every range is in it', () => {
+test('deployment file readers never throw on arbitrary text, and return ranges within it', () => {
   const piece = fc.constantFrom(
     ...'replicas: |kind: Deployment\n|spec:\n  |{{ x }}|{{|- |[|]|{|}|"|\'|#|\\|\n|\r\n|😀|3|RELEASE_NODE=|RELEASE_COOKIE: |ENV |FROM |ARG A=|elixir:1.15|$A|$(|`|-name |-kernel a b|+P|<%=|%>|[env]\n|[[vm]]\n|count = |services:\n|&a |*a|<<: |---\n| '.split(
       '|',

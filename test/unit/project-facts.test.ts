@@ -12,7 +12,7 @@ const extract = await createExtractor();
 
 type Files = Readonly<Record<string, string>>;
 
-/** The facts of a project of these files, and the text that a place covers. */
+/** Builds the project facts of `files`, plus `at`, which returns the source text at a location. */
 function project(files: Files): ProjectFacts & { at(place: Place | undefined): string | undefined } {
   const texts = new Map(Object.entries(files).map(([path, text]) => [path, dedent(text)]));
   const elixir = [...texts].filter(([path]) => /\.exs?$/.test(path)).map(([path, text]) => extract(path, text));
@@ -140,7 +140,7 @@ const shop: Files = {
   `,
 };
 
-test('mix.exs: the application, its requirements, its dependencies from every branch', () => {
+test('mix.exs: the application, Elixir requirement and dependencies from all branches are read', () => {
   const facts = project(shop);
   assert.equal(facts.umbrella, false);
   assert.deepEqual(facts.apps, [{ name: 'shop', root: '' }]);
@@ -166,7 +166,7 @@ test('mix.exs: the application, its requirements, its dependencies from every br
   assert.equal(versionOf(facts, 'gen_batch_server'), undefined);
 });
 
-test('mix.lock: packages that only others ask for have no place', () => {
+test('mix.lock: transitive dependencies have a locked version but no location', () => {
   const facts = project({
     'mix.exs': shop['mix.exs']!,
     'mix.lock': '%{"jason": {:hex, :jason, "1.4.1", "00", [:mix], [], "hexpm", "11"}, "mime": {:hex, :mime, "2.0.5"}}',
@@ -175,7 +175,7 @@ test('mix.lock: packages that only others ask for have no place', () => {
   assert.equal(facts.dependencies.get('mime')?.locked, '2.0.5');
 });
 
-test('a release with a literal cookie is known, one from the environment is not', () => {
+test('a literal release cookie is recorded, but one from the environment is not', () => {
   const cookies = project(shop).release.filter(({ name }) => name === 'cookie');
   assert.deepEqual(
     cookies.map(({ value, path }) => [value, path]),
@@ -184,7 +184,7 @@ test('a release with a literal cookie is known, one from the environment is not'
   assert.equal(project(shop).at(cookies[0]), 'cookie: "kept-in-git"');
 });
 
-test('the cluster: topologies, children, modules, calls, replicas and the signs of it', () => {
+test('project facts include topologies, children, modules, calls, replicas and signs of a cluster', () => {
   const facts = project(shop);
   assert.deepEqual(
     facts.topologies.map(({ name, strategy, environment, path }) => [name, strategy, environment, path]),
@@ -217,7 +217,7 @@ test('the cluster: topologies, children, modules, calls, replicas and the signs 
   );
 });
 
-test('the replicas of another program, and one replica of a sample, say nothing about the project', () => {
+test('replicas of other programs, and single-replica samples, are not counted for the project', () => {
   const deployment = (name: string, count: number, image = name, env = '') =>
     `kind: Deployment\nmetadata: {name: ${name}}\nspec:\n  replicas: ${count}\n  template:\n    spec:\n      containers:\n        - {image: "acme/${image}:1", env: [${env}]}\n`;
   const counted = (path: string, ...deployments: readonly string[]) =>
@@ -246,7 +246,7 @@ test('the replicas of another program, and one replica of a sample, say nothing 
   assert.deepEqual(counted('k8s/all.yaml', deployment('backend', 3)), ['backend']);
 });
 
-test('the size of the cluster is known when all that names it agrees', () => {
+test('the cluster size is known only if all sources agree', () => {
   assert.equal(project(shop).clusterSize?.size, 3);
   const five = { ...shop, 'k8s/shop.yaml': shop['k8s/shop.yaml']!.replace('replicas: 3', 'replicas: 5') };
   assert.equal(project(five).clusterSize, undefined);
@@ -258,7 +258,7 @@ test('the size of the cluster is known when all that names it agrees', () => {
   assert.equal(project({ 'lib/m.ex': local }).clusterSize, undefined);
 });
 
-test('without dependencies, calls or settings for it there is no sign of a cluster', () => {
+test('replicas, local locks and test-only distribution are not signs of a cluster', () => {
   const facts = project({
     'mix.exs':
       'defmodule A.MixProject do\n  use Mix.Project\n  def project, do: [app: :a, deps: [{:local_cluster, "~> 2.0", only: :test}]]\nend',
@@ -271,7 +271,7 @@ test('without dependencies, calls or settings for it there is no sign of a clust
   assert.equal(facts.replicas[0]?.count, 4);
 });
 
-test('the lowest OTP: what is named, else what the version of Elixir needs; a package runs on all that it allows', () => {
+test('the minimum OTP is the lowest pinned version, or else, and always for a package, the one that Elixir needs', () => {
   const mix = (more: string): string =>
     `defmodule A.MixProject do\n  use Mix.Project\n  def project, do: [app: :a, elixir: "~> 1.14 or ~> 1.17"${more}]\nend`;
   const named = project({ 'mix.exs': mix(''), '.tool-versions': 'erlang 27.1\nelixir 1.17.3-otp-27\n' });
@@ -291,7 +291,7 @@ test('the lowest OTP: what is named, else what the version of Elixir needs; a pa
   assert.equal(project({ 'lib/a.ex': 'defmodule A do\nend' }).otp, undefined);
 });
 
-test('an umbrella: applications, dependencies of all, configuration of the root and of each', () => {
+test("an umbrella's facts combine the applications, dependencies and config of the root and its children", () => {
   const app = (name: string, deps: string): string =>
     `defmodule ${name}.MixProject do\n  use Mix.Project\n  def project, do: [app: :${name.toLowerCase()}, deps: ${deps}]\nend`;
   const facts = project({
@@ -322,7 +322,7 @@ test('an umbrella: applications, dependencies of all, configuration of the root 
   );
 });
 
-test('words: what is nowhere mentioned can be proven; quoted and broken code counts', () => {
+test('words: `code.names` finds names in quoted and broken code, but not in comments', () => {
   const facts = project({
     'lib/a.ex': 'defmodule A do\n  def f, do: %{known_key: :an_atom}\n  # :only_in_a_comment\n  def g, do: :mnesia.info()\nend',
     'lib/b.ex':
@@ -335,7 +335,7 @@ test('words: what is nowhere mentioned can be proven; quoted and broken code cou
   assert.equal(facts.code.names('unsplit'), false);
 });
 
-test('the order of the files does not matter', () => {
+test('project facts do not depend on file order', () => {
   const texts = Object.entries(shop).filter(([path]) => !/\.exs?$/.test(path));
   const files = Object.entries(shop).flatMap(([path, text]) => (/\.exs?$/.test(path) ? [extract(path, dedent(text))] : []));
   const plain = ({ code: _, textOf: __, supposing: ___, sources: ____, ...facts }: ProjectFacts): unknown => facts;
@@ -345,7 +345,7 @@ test('the order of the files does not matter', () => {
   );
 });
 
-test('which files are read', () => {
+test('isProjectFile accepts Mix, config, release and deployment files only', () => {
   const wanted = [
     'mix.exs',
     'apps/web/mix.exs',
@@ -389,7 +389,7 @@ test('versions compare number by number', () => {
   assert.ok(compareVersions('10.0.0', '9.9.9') > 0);
 });
 
-test('every prefix of every file gives facts and no error', () => {
+test('truncated project files do not throw', () => {
   const paths = Object.keys(shop);
   for (const path of paths) {
     const text = dedent(shop[path]!);
@@ -404,7 +404,7 @@ test('every prefix of every file gives facts and no error', () => {
   }
 });
 
-test('hostile texts take neither the process nor the time', () => {
+test('recursive, deeply nested and exponentially expanding project files neither crash nor hang', () => {
   const many = 5000;
   const elixir: Files = {
     'mix.exs': `defmodule M do\n  use Mix.Project\n  def project, do: [deps: deps()]\n  def deps, do: deps() ++ other()\n  def other, do: deps()\nend`,
@@ -440,7 +440,7 @@ test('hostile texts take neither the process nor the time', () => {
   assert.ok(built.config.some(({ app }) => app === 'd'));
 });
 
-test('the types refuse IR and functions in what is gathered', () => {
+test('the type of gatherAt rejects results that contain IR or functions', () => {
   const { code } = project(shop);
   // @ts-expect-error an expression
   code.gatherAt('Shop.Stock', (file) => [{ deep: [{ at: file.exprs[0] }] }]);

@@ -38,7 +38,7 @@ const spellings: [string, string][] = [
   ['rel/vm.args.eex', `\t${flag}\n  false # off\n`],
 ];
 
-test('a flag is read once, at its place, however the file spells it', () => {
+test('a VM flag is read once, with its exact range, in every file format and spelling', () => {
   for (const [path, written] of spellings) {
     for (const end of lineEnds) {
       const text = written.replaceAll('\n', end);
@@ -53,7 +53,7 @@ test('a flag is read once, at its place, however the file spells it', () => {
   }
 });
 
-test('replicas through merge keys, quotes and inline tables', () => {
+test('replica counts are read through YAML merge keys, quotes and TOML inline tables', () => {
   const counts = (path: string, text: string) => factsOf(path, text).workloads.map(({ name, count }) => `${name} ${count}`);
   assert.deepEqual(counts('compose.yml', 'x: &x {deploy: {replicas: "3"}}\nservices: {a: {<<: *x}, b: {<<: *x, deploy: {replicas: 1}}}'), [
     'a 3',
@@ -62,13 +62,13 @@ test('replicas through merge keys, quotes and inline tables', () => {
   assert.deepEqual(counts('fly.toml', "app='a'\nhttp_service.min_machines_running = 2\nvm = [{ count = 3 }]"), ['a 2', 'a 3']);
 });
 
-test('names that only resemble a deployment file', () => {
+test('file names that only resemble a Dockerfile or fly.toml are not treated as one', () => {
   for (const name of ['flyway.toml', 'butterfly.toml', 'Dockerfile.dockerignore', 'dockerfile.md', 'dockerfile_test.go'])
     assert.equal(kindOf(name), undefined, name);
   assert.equal(kindOf('dockerfile-lint.yml'), 'yaml');
 });
 
-test('mix.lock after the formatter', () => {
+test('a mix.lock rewritten by `mix format` is read', () => {
   const text = `%{
   # ra: {:hex, :ra, "0.1.0"},
   ra:
@@ -87,7 +87,7 @@ test('mix.lock after the formatter', () => {
   }
 });
 
-test('a syntax error has a place and a cause', () => {
+test('a syntax error in a manifest is reported with its position and cause', () => {
   for (const [path, text, place, cause] of [
     ['compose.yaml', 'services:\n  a:\n\tscale: 3\n', '3:1', /tabs are not allowed/],
     ['compose.yaml', 'services:\n  a:\n\tbuild: .\n', '3:1', /tabs are not allowed/],
@@ -108,7 +108,7 @@ test('a syntax error has a place and a cause', () => {
   }
 });
 
-test('templates and the YAML of other tools are not called broken', () => {
+test('templates and unrelated YAML are not reported as syntax errors', () => {
   for (const [path, text] of [
     ['chart/templates/a.yaml', 'kind: Deployment\n{{ if .a }}\nspec: [\n{{ else }}\nspec:\n  replicas: {{ .n }}\n'],
     ['a.yaml', 'kind: Deployment\n{% if a %}\nspec:\n  replicas: 3\n'],
@@ -121,7 +121,7 @@ test('templates and the YAML of other tools are not called broken', () => {
     assert.equal(manifestProblemOf(path, text), undefined, text);
 });
 
-test('aliases and nesting are bounded', () => {
+test('YAML alias expansion and YAML or TOML nesting are bounded', () => {
   const many = (count: number, line: (i: number) => string) => Array.from({ length: count }, (_, i) => line(i)).join('');
   const doubling = `a0: &a0 {RELEASE_NODE: a}\n${many(60, (i) => `a${i + 1}: &a${i + 1} {<<: [*a${i}, *a${i}]}\n`)}${service('<<: *a60')}`;
   assert.equal(factsOf('compose.yml', doubling).settings.length, 1);
@@ -133,7 +133,7 @@ test('aliases and nesting are bounded', () => {
   assert.equal(manifestProblemOf('fly.toml', `a = ${nested}`)?.kind, 'limit');
 });
 
-test('which start commands lose SIGTERM, and where `exec` belongs', () => {
+test('lostSignals finds start commands that swallow SIGTERM, and where `exec` is needed', () => {
   const debian = 'FROM debian:bookworm-slim\n';
   const scripts = { 'waits.sh': 'bin/migrate\nA=1 bin/shop \\\n  start\n', 'execs.sh': 'exec bin/shop start\n' };
   for (const [dockerfile, expected] of [

@@ -15,7 +15,7 @@ function topologies(path: string, text: string): readonly (TopologyExpr & { read
 const outline = (found: readonly TopologyExpr[]): readonly string[] =>
   found.map(({ name, strategyName, environment }) => [name, strategyName, environment].filter(Boolean).join(' '));
 
-test('config :libcluster, with every pair of a topology', () => {
+test('topologies in `config :libcluster` are read with all their keys', () => {
   const [one, two, ...others] = topologies(
     'config/config.exs',
     `
@@ -51,13 +51,13 @@ test('config :libcluster, with every pair of a topology', () => {
   assert.equal(two.text, '"quoted name": [strategy: Shop.OwnStrategy]');
 });
 
-test('a topology without a strategy is one where libcluster reads it', () => {
+test("an entry under libcluster's `topologies` counts even without a strategy", () => {
   const [only] = topologies('config/config.exs', 'import Config\nconfig :libcluster, topologies: [a: [config: [hosts: []]]]');
   assert.equal(only?.name, 'a');
   assert.equal(only.strategy, undefined);
 });
 
-test('children of a supervisor, by a variable, an attribute, a function or in place', () => {
+test('topologies passed to a supervisor are found inline or through a variable, attribute or function', () => {
   const found = topologies(
     'lib/app.ex',
     `
@@ -96,7 +96,7 @@ test('children of a supervisor, by a variable, an attribute, a function or in pl
   assert.equal(found[1]?.hosts, 2);
 });
 
-test('topologies that conditions put together', () => {
+test('conditionally assembled topologies are found', () => {
   const found = topologies(
     'config/runtime.exs',
     `
@@ -130,7 +130,7 @@ test('topologies that conditions put together', () => {
   assert.deepEqual(outline(found), ['dns Cluster.Strategy.DNSPoll prod', 'epmd Cluster.Strategy.Epmd prod']);
 });
 
-test('options with a strategy of libcluster, wherever they stand', () => {
+test('options with a libcluster strategy count as a topology anywhere in the code', () => {
   const found = topologies(
     'lib/config.ex',
     `
@@ -157,7 +157,7 @@ test('options with a strategy of libcluster, wherever they stand', () => {
   ]);
 });
 
-test('the environment is that of the branch, the file or the test', () => {
+test("a topology's environment is inferred from its branch or file path", () => {
   const text = 'import Config\nconfig :libcluster, topologies: [a: [strategy: Cluster.Strategy.LocalEpmd]]';
   const environmentIn = (path: string, source = text): string | undefined => topologies(path, source)[0]?.environment;
   assert.equal(environmentIn('config/config.exs'), undefined);
@@ -171,7 +171,7 @@ test('the environment is that of the branch, the file or the test', () => {
   assert.equal(environmentIn('config/runtime.exs', text.replace(/config .*/, 'if config_env() in [:dev, :test] do\n  $&\nend')), 'dev');
 });
 
-test('hosts are counted where all of them are known', () => {
+test("a topology's hosts are counted only if all are known", () => {
   const hosts = (code: string): number | undefined =>
     topologies(
       'config/config.exs',
@@ -185,7 +185,7 @@ test('hosts are counted where all of them are known', () => {
   assert.equal(hosts('[String.to_atom(System.get_env("NODE")), :"b@h"]'), undefined);
 });
 
-test('what is only like a topology is none', () => {
+test('unrelated `strategy:` options are not topologies', () => {
   const code = [
     'Supervisor.start_link(children, [strategy: :one_for_one, name: Topology])',
     'config :ueberauth, providers: [github: [strategy: Ueberauth.Strategy.Github]]',

@@ -1,4 +1,4 @@
-/** The rules and the generated files agree with their lists, and what is known of a library stays in its file. */
+/** Repository checks: rules, pages and generated files are in sync, and library knowledge stays in `core/libraries`. */
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
@@ -14,10 +14,10 @@ import { sources } from '../support/imports';
 
 const ruleFiles = sources('core/rules').filter((file) => /^core\/rules\/[^/]+\/[^/]+$/.test(file));
 
-// It cannot be bundled with the test.
+// Loaded at run time, because esbuild cannot be bundled into the test.
 const { transformSync }: typeof import('esbuild') = createRequire(path.resolve('package.json'))('esbuild');
 
-/** Elixir and OTP themselves, as far as `core/libraries` describes them. Mnesia counts as a library. */
+/** The Elixir and OTP modules in `core/libraries`, which any file may mention. Mnesia counts as a library. */
 const language = new Set(
   `Agent Application DateTime DynamicSupervisor Enum File GenServer Kernel Keyword Map NaiveDateTime Node Process Registry Supervisor System Task Time
    :calendar :crypto :dets :erlang :erpc :ets :gen_event :gen_server :gen_statem :global :httpc :net_adm :net_kernel :os :persistent_term :pg :pg2 :rand :rpc :timer`.split(
@@ -25,7 +25,7 @@ const language = new Set(
   ),
 );
 
-/** By how the name of a rule or of a file of its family begins: the libraries that it is about. */
+/** Maps a pattern for the start of a file name under core/rules to the library modules that such files may mention. */
 const about: Readonly<Record<string, string>> = {
   'horde-': 'Horde',
   'oban|job-': 'Oban',
@@ -40,7 +40,7 @@ const about: Readonly<Record<string, string>> = {
   'guard-operations': ':ra Mutex Redlock',
   'known-mistakes': ':ra DeltaCrdt',
   redis: 'Redix',
-  // A word for a lease here, not the library.
+  // This rule uses "Mutex" as a synonym for a lease, not as the library.
   'clock-wall-lease': 'Mutex',
   mnesia: ':mnesia Memento',
   'lost-update': 'Cachex ConCache CubDB Nebulex :ra',
@@ -50,7 +50,7 @@ const about: Readonly<Record<string, string>> = {
   'pubsub-|channel-|tracker|broadcasts': 'Phoenix',
 };
 
-/** Without comments, and of a rule without its summary, Elixir code and sentences. */
+/** Returns the file's source without comments. For a rule, also drops its summary and strings of prose or Elixir code. */
 function logicOf(file: string): string {
   if (!/^core\/(?:rules\/|lint\/lab-rules)/.test(file))
     return transformSync(readFileSync(file, 'utf8'), { loader: 'ts', minifyWhitespace: true }).code;
@@ -60,7 +60,7 @@ function logicOf(file: string): string {
   );
 }
 
-test('only its file and the rules about it name a module of a library', () => {
+test("in core, a library's modules are mentioned only in core/libraries and in the rules for that library", () => {
   const modules = libraries.flatMap(({ functions = [], behaviours = {}, hovers = [], parts = [], pureModules = [], sessions = {} }) => [
     ...functions.map(([module]) => module),
     ...Object.keys({ ...behaviours, ...sessions }),
@@ -71,7 +71,7 @@ test('only its file and the rules about it name a module of a library', () => {
   const exported = readFileSync('core/libraries/exports.tsv', 'utf8').match(/(?<=\t)[:A-Z][\w.]*/g) ?? [];
   const roots = [...new Set([...modules, ...exported].map((module) => module.replace(/\..*/, '')))].filter((root) => !language.has(root));
   for (const root of ['Horde', ':syn', 'Oban', 'Quantum', 'Phoenix', ':mnesia']) assert.ok(roots.includes(root), root);
-  // `Cluster` alone is a word of the review, and Fly.io is a platform.
+  // Skip a bare `Cluster`, which the review uses as an ordinary word, and the platform name Fly.io.
   const naming = new RegExp(
     String.raw`(?<![\w.])(?:${roots.join('|').replace(/\bCluster\b/, String.raw`Cluster(?=\\?\.)`)})\b(?!\.io\b)`,
     'g',
@@ -89,7 +89,7 @@ test('only its file and the rules about it name a module of a library', () => {
   assert.deepEqual(Object.fromEntries(named), {});
 });
 
-test('each rule is the file of its name, and in the list', () => {
+test('the rule list matches the rule file names', () => {
   const files = ruleFiles.map((file) => path.posix.basename(file, '.ts'));
   assert.deepEqual(
     rules.map((rule) => rule.id),
@@ -97,7 +97,7 @@ test('each rule is the file of its name, and in the list', () => {
   );
 });
 
-test('each rule has a page, and each page and each file of cases a rule', () => {
+test('every rule has a page, and every page and case file has a rule', () => {
   const idsIn = (folder: string) => readdirSync(folder).map((name) => path.basename(name, '.md'));
   const paged = [...[...rules, ...labRules, ...retiredRules].map(({ id }) => id), 'README', 'quality'];
   assert.deepEqual(idsIn('docs/rules').sort(), paged.sort());
@@ -112,10 +112,10 @@ test('generated files are up to date', () => {
   assert.equal(status, 0, stderr);
 });
 
-test('the architecture names every folder, and only files that exist', () => {
+test('architecture.md mentions every folder, and only files that exist', () => {
   const named = [...readFileSync('docs/contributing/architecture.md', 'utf8').matchAll(/`([\w./-]+)`/g)].map(([, name = '']) => name);
   const all = ['core', 'design', 'doctor', 'host', 'lab', 'server', 'cli', 'client', 'test'].flatMap(sources);
-  // The tree has one row for all families of rules, and one for the code of all options.
+  // architecture.md has a single row for all rule families, and a single row for the code of all options.
   const folders = new Set(all.filter((file) => !/^(?:test|core\/rules|design\/code)\//.test(file)).map(path.posix.dirname));
   assert.deepEqual(
     [...folders].filter((folder) => !named.some((name) => `/${folder}`.endsWith(`/${name}`))),

@@ -12,7 +12,7 @@ import { unproven } from '../proofs/unproven';
 
 const proven = provingCommands();
 
-test('a rule with an edit that explains a failure of the lab, or drafts a race or drill, has a proof or a reason', () => {
+test('a lab-related rule with an edit has a proof, or a reason in unproven.ts', () => {
   const named = new Set([...Object.values(possibleCauseRules).flat(), ...Object.keys(shapes), ...Object.keys(drafters)]);
   const open = rules.filter((rule) => named.has(rule.id) && editsOf(rule).length > 0 && !proven.has(rule.id)).map(({ id }) => id);
   assert.deepEqual(Object.keys(unproven).sort(), open.sort(), 'Add a proof to test/proofs, or a reason to test/proofs/unproven.ts.');

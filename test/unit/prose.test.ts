@@ -18,13 +18,13 @@ interface Vocabulary {
   readonly labels: readonly string[];
   readonly facts: Facts;
   readonly shared: Document;
-  /** What may be used below a heading. Without this, the section is a mistake. */
+  /** Returns the vocabulary allowed in a subsection. If absent or undefined, the subsection is reported as a mistake. */
   readonly below?: (section: Section) => Vocabulary | undefined;
 }
 
 const namesIn = ({ fields, sections }: Section): readonly string[] => [...Object.keys(fields).filter(isName), ...sections.flatMap(namesIn)];
 
-/** In all branches, whatever the facts are. */
+/** Returns the unknown labels, names and headings in a page, checking every conditional branch. */
 function mistakesIn(page: Document, { labels, facts, shared, below }: Vocabulary, section: Section = page): readonly string[] {
   const names = [...namesIn(page), ...namesIn(shared), ...Object.keys(facts), 'else', 'end'];
   const inCondition = (condition: string | undefined) =>
@@ -105,7 +105,7 @@ test('every page of a kind is that of a listed kind, and uses only known labels 
   );
 });
 
-test('the page of the questions has each that the engine reads, and its usual answers are answers', () => {
+test('questions.md has every question in `Answers`, with valid usual answers whose shares sum to 1', () => {
   const ofChoice: Vocabulary = { labels: choiceLabels, facts: {}, shared: sharedTexts };
   assert.deepEqual(
     mistakesIn(pageAt('design/decide/questions.md'), {
@@ -154,7 +154,7 @@ test('every option has all its fields for every kind, under answers that make ea
 
 const read = (...blocks: readonly string[]) => readDocument('page.md', ['# Page', ...blocks].join('\n\n'));
 
-test('conditions choose sections, items and parts of a text, and names stand for facts, texts and lists', () => {
+test('prose templates select sections, items and text by condition, and substitute facts, texts and lists', () => {
   const page = read(
     '**Text:** {{it}} is\n{{if a and not b}}{{word}}{{else}}{{if b or c}}other{{end}}{{end}}, `{{:a, 1}, 2}`.',
     '**List:**\n\n- *If a:* one\n- *Otherwise:* two\n- {{more}}',
@@ -173,7 +173,7 @@ test('conditions choose sections, items and parts of a text, and names stand for
   assert.deepEqual(filled({ b: true }), ['It is other, `{{:a, 1}, 2}`.', 'two three four', true]);
 });
 
-test('a mistake names its file and line', () => {
+test('an error in a prose template gives its file and line', () => {
   assert.throws(() => read('No label.'), /page\.md:3: Begin this with a label/);
   assert.throws(() => read('**Reads:** a', '**Reads:** b'), /page\.md:5: This section has “Reads” already/);
   assert.throws(() => read('**Reads:** {{if regions}}far'), /page\.md:3: `\{\{if …\}\}` has no/);

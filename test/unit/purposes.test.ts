@@ -9,7 +9,7 @@ import { parsedProject } from '../support/project';
 
 const extract = await createExtractor();
 
-/** What the one difference in the body of a function is for; `helpers` stand beside it. */
+/** Returns the purpose of the single subtraction in `body`. `helpers` are further functions of the module. */
 function purposeIn(body: string, helpers = ''): string | undefined {
   const file = extract('lib/a.ex', `defmodule A do\n  def run(a, b, x) do\n    ${body}\n  end\n${helpers}\nend`);
   const [difference, ...others] = differencesIn(file);
@@ -27,10 +27,11 @@ for (const body of [
   'case x do\n      n when a - b > n -> "late"\n      _ -> "in time"\n    end',
   'IO.puts(format_ms(a - b))',
 ]) {
-  test(`a difference is only shown: ${body.replace(/\s+/g, ' ')}`, () => assert.equal(purposeIn(body), 'shown'));
+  test(`a subtraction that is only displayed has the purpose \`shown\`: ${body.replace(/\s+/g, ' ')}`, () =>
+    assert.equal(purposeIn(body), 'shown'));
 }
 
-test('a difference is only shown by a function that makes a text of it', () => {
+test('a subtraction passed to a formatting helper has the purpose `shown`', () => {
   assert.equal(
     purposeIn('text(a - b)', '  defp text(ms) when ms > 1000, do: "#{div(ms, 1000)} s"\n  defp text(ms), do: "#{ms} ms"'),
     'shown',
@@ -43,18 +44,20 @@ for (const body of [
   'cond do\n      a - b > x -> :reconnect\n      true -> :healthy\n    end',
   'case a - b do\n      0 -> :same\n      _ -> :later\n    end',
 ]) {
-  test(`something depends on a difference: ${body.replace(/\s+/g, ' ')}`, () => assert.equal(purposeIn(body), 'decides'));
+  test(`a subtraction used in a condition has the purpose \`decides\`: ${body.replace(/\s+/g, ' ')}`, () =>
+    assert.equal(purposeIn(body), 'decides'));
 }
 
 for (const body of [
   'Process.send_after(self(), :tick, a - b)',
   'receive do\n      :go -> :ok\n    after\n      a - b -> :timeout\n    end',
 ]) {
-  test(`a timer takes a difference: ${body.replace(/\s+/g, ' ')}`, () => assert.equal(purposeIn(body), 'waits'));
+  test(`a subtraction used as a timeout has the purpose \`waits\`: ${body.replace(/\s+/g, ' ')}`, () =>
+    assert.equal(purposeIn(body), 'waits'));
 }
 
 for (const body of ['{:ok, a - b}', 'Shop.record(x, a - b)', '%{x | age: a - b}']) {
-  test(`what a difference is for is not seen: ${body}`, () => assert.equal(purposeIn(body), undefined));
+  test(`a subtraction that leaves the function has no known purpose: ${body}`, () => assert.equal(purposeIn(body), undefined));
 }
 
 for (const [body, severity] of [

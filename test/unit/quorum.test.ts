@@ -13,7 +13,7 @@ const extract = await createExtractor();
 /** The facts of a module with this body. */
 const moduleWith = (body: string) => extract('lib/example.ex', `defmodule Example do\n${body}\nend\n`);
 
-/** What the only quorum comparison of `condition` needs; undefined where there is none. */
+/** Returns the threshold of the quorum comparison in `condition`, such as `half` or `majority`, or undefined if there is none. */
 function needsOf(condition: string): string | undefined {
   const comparisons = quorumComparisonsIn(moduleWith(`def ok?(votes, n, others), do: ${condition}`));
   assert.ok(comparisons.length <= 1, condition);
@@ -65,23 +65,23 @@ const none = [
   'votes + 1 > n',
 ];
 
-test('a majority is known in every form', () => {
+test('a majority threshold is recognised in each spelling', () => {
   for (const condition of majorities) assert.match(needsOf(condition) ?? 'none', /majority/, condition);
 });
 
-test('half is known in every form', () => {
+test('a threshold of half is recognised in each spelling', () => {
   for (const condition of halves) assert.match(needsOf(condition) ?? 'none', /^half(?: or half)?$/, condition);
 });
 
-test('more than a majority is known', () => {
+test('a threshold above a majority is recognised', () => {
   for (const condition of larger) assert.equal(needsOf(condition), 'over', condition);
 });
 
-test('other fractions and sums are no quorum', () => {
+test('other fractions and sums are not quorum comparisons', () => {
   for (const condition of none) assert.equal(needsOf(condition), undefined, condition);
 });
 
-test('what is one more than the others may be the whole', () => {
+test('`length(others) + 1` may be read as the cluster size', () => {
   assert.equal(needsOf('votes >= div(1 + length(others), 2) + 1'), 'over or majority');
   assert.equal(needsOf('votes >= div(length(Node.list()) + 1, 2)'), 'half');
 });
@@ -110,7 +110,7 @@ test('a quorum is followed through variables, attributes, functions and fields',
   );
 });
 
-test('recursion and long chains of names end', () => {
+test('quorum analysis terminates on recursive functions', () => {
   const file = moduleWith('def f(n), do: n + f(n - 1)\ndef g(votes, n), do: votes >= div(f(n), 2)');
   assert.deepEqual(
     quorumComparisonsIn(file).map(({ needs }) => needs),
@@ -118,7 +118,7 @@ test('recursion and long chains of names end', () => {
   );
 });
 
-test('a change of a comparison tells what it would need', () => {
+test('isMajorityAfter predicts whether a changed comparison requires a majority', () => {
   const file = moduleWith('def ok?(votes, n), do: votes >= div(n, 2)');
   const [comparison] = quorumComparisonsIn(file);
   assert.ok(comparison);
@@ -129,7 +129,7 @@ test('a change of a comparison tells what it would need', () => {
   assert.equal(comparisonOf(file, comparison.expr)?.refuses, false);
 });
 
-test('values that are called a quorum are known by name', () => {
+test('quorum values are recognised by the name of their attribute, function or key', () => {
   const file = moduleWith(`
     @write_quorum div(@replicas, 2) + 1
     def quorum_size(n), do: div(n, 2)
@@ -147,7 +147,7 @@ test('values that are called a quorum are known by name', () => {
   assert.equal(halfBased(file, file.script), undefined);
 });
 
-test('names tell a decision of nodes from a half full buffer', () => {
+test('variable names distinguish a node quorum from a half-full buffer', () => {
   const decides = (condition: string) => {
     const file = moduleWith(`def f(a, b), do: ${condition}`);
     const [comparison] = quorumComparisonsIn(file);
@@ -159,7 +159,7 @@ test('names tell a decision of nodes from a half full buffer', () => {
   assert.equal(decides('length(a.peers) >= b.target_peers / 2'), false);
 });
 
-/** For each claim to lead: the reason, as written, or `none`. */
+/** Returns, for each leadership claim, the source text of the leader-loss condition that triggers it, or `none`. */
 function reasons(body: string): readonly string[] {
   const file = moduleWith(body);
   return claimsIn(file).map((claim) => {
@@ -168,7 +168,7 @@ function reasons(body: string): readonly string[] {
   });
 }
 
-test('a claim to lead has a reason where the leader is missed', () => {
+test('a leadership claim is linked to the check that detects a missing leader', () => {
   assert.deepEqual(reasons('def f, do: if(leader_dead?(), do: become_leader())'), ['leader_dead?()']);
   assert.deepEqual(reasons('def f, do: unless(leader_alive?(), do: become_leader())'), ['leader_alive?()']);
   assert.deepEqual(reasons('def f(s), do: if(s.leader == nil, do: %{s | leader: node()}, else: s)'), ['s.leader == nil']);
@@ -177,13 +177,13 @@ test('a claim to lead has a reason where the leader is missed', () => {
   assert.deepEqual(reasons('def f, do: if(Node.list() == [], do: become_leader())'), ['Node.list() == []']);
 });
 
-test('a claim to lead has no reason where the leader is there, or was not asked for', () => {
+test('a leadership claim has no reason if the leader is alive or is never checked', () => {
   assert.deepEqual(reasons('def f, do: if(leader_alive?(), do: become_leader())'), ['none']);
   assert.deepEqual(reasons('def handle_call(:lead, _, s), do: {:reply, :ok, %{s | leader: node()}}'), ['none']);
   assert.deepEqual(reasons('def f(s, player), do: if(s.leader == nil, do: %{s | leader: player}, else: s)'), []);
 });
 
-test('the first of the visible nodes is a pick, the first of the configured ones is not', () => {
+test('pickOf recognises taking the first visible node, but not the first configured one', () => {
   const picks = (expression: string) => {
     const file = moduleWith(`def f(xs), do: ${expression}\ndefp oldest(nodes), do: Enum.min(nodes)`);
     const [def] = file.modules[0]!.functions;

@@ -1,4 +1,4 @@
-/** What `netsplit race` takes from the source and from `check`: the order of scenarios, confirmations, and one finding for one cause. */
+/** Tests how `netsplit race` uses static analysis: to order scenarios, confirm `check` findings, and merge findings with one cause. */
 import assert from 'node:assert/strict';
 import path from 'node:path';
 import test from 'node:test';
@@ -114,7 +114,7 @@ const messagesOf = (findings: Parameters<typeof findingsOf>[0]) => findingsOf(fi
 const at = (name: string) => `${placeOf(name).path}:${placeOf(name).line}`;
 const root = writeProject(files);
 
-test('callers that only hand a stale row on are one finding, and those that use it keep their own', async () => {
+test('callers that only pass a stale row on merge into one finding, and those that use it keep their own', async () => {
   const names = ['deliver', 'cook', 'adjust', 'double', 'refill', 'sell', 'give'];
   const { all, fold } = await reported(
     root,
@@ -136,7 +136,7 @@ test('callers that only hand a stale row on are one finding, and those that use 
   );
 });
 
-test('the gravest place leads, and a comment or a baseline holds for its own place only', async () => {
+test('a merged finding is shown at its most severe location, and a suppression or baseline covers only its own location', async () => {
   const comment = '# netsplit:disable-for-this-line race-not-serializable -- one cook';
   const commented = writeProject({ ...files, 'lib/orders.ex': files['lib/orders.ex'].replace('# cook', comment) });
   const { all, fold } = await reported(commented, [failure('deliver'), failure('cook'), failure('adjust', { severity: 'info' })]);
@@ -153,7 +153,7 @@ test('the gravest place leads, and a comment or a baseline holds for its own pla
   assert.deepEqual([compared.known, messagesOf(fold(compared.findings))], [1, ['adjust.']]);
 });
 
-test('a failure confirms the finding of check whose write both calls made, and no other in that function', async () => {
+test('a race failure confirms only the `check` finding whose write both calls made', async () => {
   const lost = failure('pay', { conflicts: { bothWrite: [placeOf('commit')] } });
   const others = [
     failure('limit', { conflicts: { bothWrite: [] } }),
@@ -169,7 +169,7 @@ test('a failure confirms the finding of check whose write both calls made, and n
   assert.ok((await openWarnings(undefined, host(root)).functionsIn(root)).includes('Shop.Orders.pay'));
 });
 
-test('both calls write blindly only if each has read, without a lock, before the other has committed', () => {
+test('two writes conflict only if each call read without a lock before the other committed', () => {
   const effects = { SELECT: 'read', LOCK: 'lock', UPDATE: 'write', COMMIT: 'message' } as const;
   const bothWrite = (schedule: string) => {
     const steps = schedule.split(', ').map((text) => {
@@ -188,7 +188,7 @@ test('both calls write blindly only if each has read, without a lock, before the
   assert.deepEqual(schedules.map(bothWrite), [true, true, false, false]);
 });
 
-test('what check warns about is raced first, then what changes a number other than a key, whatever its name', async () => {
+test('functions that `check` warns about are raced first, then those that change a numeric non-key column', async () => {
   const sql = {
     rename: ['UPDATE "konten" SET "name" = $1, "owner_id" = $2 WHERE "stand" = $3'],
     open: ['INSERT INTO "konten" ("name","stand") VALUES ($1,$2)'],

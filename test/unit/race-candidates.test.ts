@@ -1,4 +1,4 @@
-/** How the command line finds the edits of a race in a project on disk, and what it advises after their proofs. */
+/** Tests how the CLI finds candidates for a race in a project on disk, and its advice after they were tried. */
 import assert from 'node:assert/strict';
 import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -21,7 +21,7 @@ const counter = `defmodule Counts do
 end
 `;
 
-test('the fix of a rule is a candidate, also in a linked file', async (t) => {
+test("a rule's edit becomes a candidate, also in a symlinked file", async (t) => {
   const root = mkdtempSync(path.join(tmpdir(), 'netsplit-linked-'));
   t.after(() => rmSync(root, { recursive: true }));
   for (const folder of ['lib', 'common']) mkdirSync(path.join(root, folder));
@@ -35,7 +35,7 @@ test('the fix of a rule is a candidate, also in a linked file', async (t) => {
   assert.match(file.after, /update_counter/);
 });
 
-test('the remedy under a failure drops each edit that its proof rejects', () => {
+test("a failure's advice omits candidates that the lab rejected", () => {
   const steps = [
     { does: 'read', at: ['Repo.get_by'], where: 't."user_id" = $1', isBlamed: true },
     { does: 'insert', at: ['Repo.insert'] },

@@ -30,7 +30,7 @@ const reportOf = (...results: ScenarioResult[]): RaceReport => ({
 });
 const crashLines = (results: ScenarioResult[]) => coveredLines(results, false).slice(1, -1);
 
-test('each call of the command line is crashed in one scenario', async () => {
+test('each call given on the command line is crashed in exactly one scenario', async () => {
   const crashed = async (...calls: string[]) =>
     (await planCalls({ calls })({} as never)).scenarios.flatMap(({ name, crashes, hasEffects }) => (crashes && hasEffects ? name : []));
   assert.deepEqual(await crashed('x'), ['x with itself']);
@@ -38,7 +38,7 @@ test('each call of the command line is crashed in one scenario', async () => {
   assert.deepEqual(await crashed('x', 'y', 'z'), ['x with itself', 'y with itself', 'z with itself']);
 });
 
-test('a crash and an interleaving of one call are saved apart, and each file has only its own failure', () => {
+test('a crash and an interleaving of the same call are saved as separate race files', () => {
   const scenario: Scenario = { ...pay, crashes: 'also', hasEffects: true, ignore: ['logs'], accept: ['raises'], switches: 2 };
   assert.deepEqual(raceFileOf({ ...scenario, crashes: 'only' }, names), {
     name: 'shop_pay_crash.race.exs',
@@ -65,7 +65,7 @@ test('a pass says how many crash points were tried, or why none was', () => {
   assert.match(inEditor(off, 'race'), /because of the setting `netsplit\.race\.noCrashes`\./);
 });
 
-test('a call that was only crashed claims no interleaving, and lowers no other claim', () => {
+test('the summary counts no schedules for a crash-only scenario, and keeps the coverage of the others', () => {
   assert.equal(describeRun(reportOf(only(2))), '1 scenario, 2 crash points: 1 passed.');
   assert.equal(describeRun(reportOf(also(0))), '1 scenario, 4 schedules: 1 passed.');
   assert.equal(describeRun(reportOf(also(1), only(2))), '2 scenarios, 4 schedules, 3 crash points: 2 passed.');

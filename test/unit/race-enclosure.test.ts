@@ -1,4 +1,4 @@
-/** What an edit's transaction encloses, and when that keeps the edit from being proven. */
+/** Tests which code a candidate's new transaction encloses, and when that prevents the candidate from being proven. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { withProbes } from '../../cli/src/race/fix/enclosure';
@@ -21,7 +21,7 @@ const probed = (...given: Parameters<typeof enclosure>) =>
     .sort()
     .join(' ');
 
-test('each call on the way to a write or a wait gets a probe, and reads and computations get none', () => {
+test('each enclosed call that leads to a write or a wait gets a coverage probe, but reads and computations do not', () => {
   assert.equal(probed('if x, do: Map.update(x, :a, 1, & &1), else: x.__schema__(g())'), '');
   assert.equal(probed('if x, do: Repo.insert!(x), else: Repo.insert!(x)'), 'Repo.insert! Repo.insert!');
   assert.equal(
@@ -43,19 +43,19 @@ test('each call on the way to a write or a wait gets a probe, and reads and comp
   assert.deepEqual(timeoutCaveats(enclosure('Repo.update(x)')), []);
 });
 
-test('a lock in an existing transaction is new only to the waits', () => {
+test('adding a lock to an existing transaction probes only its waits', () => {
   const body = inTransaction('Repo.one(Order)\nif x, do: Repo.insert!(x), else: Task.await(x)');
   assert.equal(probed(body, '', { after: body.replace('(Order)', '(lock(Order, "FOR UPDATE"))') }), 'Task.await');
 });
 
-test('probes nest in a pipe, and the one that did not run is named at its line in the saved file', () => {
+test('probes nest in a pipeline, and one that did not run is reported at its original line', () => {
   const found = enclosure('x\n|> Repo.insert!()\n|> Repo.update!()');
   assert.match(found.texts.get(path) ?? '', /"p-0", \([\w.]+\("p-1", \(x\s+\|> Repo.insert!\(\)\)\)\s+\|> Repo.update!\(\)\)\)/);
   assert.match(doubtOf(found, new Set(['p-1']))?.reason ?? '', /`Repo.update!` at lib\/shop.ex:8/);
   assert.equal(doubtOf(found, new Set(['p-0', 'p-1'])), undefined);
 });
 
-test('code that goes on after a failed write is in doubt, and code that returns the error is not', () => {
+test('a candidate is doubted if enclosed code continues after a failed write, but not if it returns the error', () => {
   const helper = 'def add(x), do: x |> unique_constraint(:name) |> Repo.insert()';
   const handling = (clause: string, write = 'add(x)') => `case ${write} do\n{:ok, _} = ok -> ok\n${clause}\nend`;
   const goingOn = [
@@ -84,7 +84,7 @@ test('code that goes on after a failed write is in doubt, and code that returns 
   assert.deepEqual(enclosure(handling('_ -> 0'), helper, { adapter: 'ecto_sqlite3' }).aborting, []);
 });
 
-test('a new transaction must not roll back a write that a raise, a throw or an exit used to leave', () => {
+test('a new transaction is harmful if a raise, throw or exit would roll back an earlier write', () => {
   const helpers = 'def log(x), do: Repo.insert!(x)\ndef check(x), do: x || throw(:no)';
   const undone = ['if x, do: raise("no")', 'x || exit(:no)', 'check(x)', 'true = x.ok'].map((end) => `log(x)\n${end}`);
   for (const body of [...undone, 'for y <- x, do: log(check(y))'])

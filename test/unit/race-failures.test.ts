@@ -22,13 +22,13 @@ const table = (name: string, ...rows: Values[]): Rows => ({ [name]: rows.map((ro
 
 interface Story {
   readonly before?: Rows;
-  /** After either call alone. */
+  /** The rows after running either call alone. */
   readonly alone?: Rows;
   readonly serial: Rows;
-  /** After `ba`, if that differs. */
+  /** The rows after the serial order `ba`, if they differ from `serial`. */
   readonly reversed?: Rows;
   readonly actual: Rows;
-  /** The answer of the second call in a serial order, and of `b` in the interleaving. */
+  /** The result of the second call in a serial order. `b` is the result of call b in the interleaving. */
   readonly second?: Answer;
   readonly b?: Answer;
 }
@@ -60,7 +60,7 @@ function failureOf(story: Story): Failed {
 const recorded = (name: string, args = '1') => ({ kind: 'recorded', module: 'Shop', function: name, text: `Shop.${name}(${args})` });
 const scenarioOf = (a: object, b = a) => ({ id: 'x', name: 'x', a, b }) as Scenario;
 
-test('two successes of one request matter if something is used up, and not if a status is set twice', () => {
+test('a request that succeeds twice is reported if it consumes something, but not if it only sets a status', () => {
   const [id, time] = ['700000001', '2030-01-01T00:00:00'];
   const cases: readonly (readonly [
     isReported: boolean,
@@ -96,7 +96,7 @@ test('two successes of one request matter if something is used up, and not if a 
   }
 });
 
-test('a token that is deleted twice while its owner is changed once is information, and a code is an error', () => {
+test('consuming a user token twice is rated unclear, and consuming a backup code twice harmful', () => {
   const verdictOf = (name: string) => {
     const after = table('users', { confirmed_at: '2030-01-01T00:00:00' });
     const before = { ...table('users', { confirmed_at: null }), [name]: [{ id: '700100001', user_id: '700000001', token: 't1' }] };
@@ -105,7 +105,7 @@ test('a token that is deleted twice while its owner is changed once is informati
   assert.deepEqual([verdictOf('users_tokens'), verdictOf('backup_codes')], ['unclear', 'harmful']);
 });
 
-test('two successes of different requests matter', () => {
+test('two conflicting requests that both succeed are reported, unless they are effectively the same request', () => {
   const [before, closed] = [table('offers', { state: 'open' }), table('offers', { state: 'closed' })];
   const story = { before, serial: closed, actual: closed, second: error('closed') };
   const close = recorded('close', 'Repo.get_by!(Offer, [id: 1])');
@@ -120,7 +120,7 @@ test('two successes of different requests matter', () => {
   assert.equal(isAccepted(scenarioOf(close, preloaded), failureOf({ ...story, reversed: table('offers', { state: 'lost' }) })), false);
 });
 
-test('two successes of one request are harmful if they hand something out, or both pick one row', () => {
+test('a request that succeeds twice is harmful if it returns an amount, or both calls pick the same row', () => {
   const prize = (status: string) => table('prizes', { status, amount: '50' });
   const verdictOf = (args: string, given: Term) => {
     const [history, run] = historyOf({ before: prize('won'), serial: prize('over'), actual: prize('over'), second: error('over') });
@@ -151,7 +151,7 @@ const overwritten: Story = {
 };
 const numbers = (name: string, column: string, ...values: number[]) => table(name, ...values.map((value) => ({ [column]: `${value}` })));
 
-test('the worst difference is put in words', () => {
+test("a failure's `effect` describes its most harmful difference", () => {
   const stories: readonly (readonly [Story, string])[] = [
     [lostVote, 'one of two updates of `polls.votes` is lost (1 instead of 2)'],
     [extraRow, 'two `chores` rows where any serial order creates one'],
@@ -172,7 +172,7 @@ test('the worst difference is put in words', () => {
   for (const [story, words] of stories) assert.equal(failureOf(story).effect, words);
 });
 
-test('a lost amount outweighs rows, those other values, and those a toggle', () => {
+test('harm is ranked: a lost amount, then an extra row, an overwritten value, and a lost toggle', () => {
   const harms = [lostVote, extraRow, overwritten, lostToggle].map((story) => failureOf(story).harm);
   assert.deepEqual(
     harms,
@@ -183,14 +183,14 @@ test('a lost amount outweighs rows, those other values, and those a toggle', () 
   assert.deepEqual([both.effect, both.differences[0]], [failureOf(lostVote).effect, 'polls.votes: 1; in a serial order: 2']);
 });
 
-test('of several lost amounts, the one that was read first leads', () => {
+test('of several lost amounts, the one that was read first is reported', () => {
   const balances = (n: number) => Object.assign({}, ...['customers', 'loans', 'rates'].map((name) => ({ [name]: [{ balance: `${n}` }] })));
   const [history, run] = historyOf({ before: balances(90), serial: balances(70), actual: balances(80) });
   const steps = ['a SELECT loans', 'a SELECT rates'].map((text) => step(text));
   assert.equal((serializable(history, { ...run, steps }) as Failed).lostIn, 'loans');
 });
 
-/** `first` and `second` are the statements of the calls of a serial order. */
+/** `first` and `second` are the SQL steps of the first and second call in each serial order. */
 function severityOf(story: Story, first: readonly string[] = [], second = first, call: object = recorded('run', '700000001')) {
   const [history, run] = historyOf(story);
   const stepsIn = ([x, y]: string) =>
@@ -199,14 +199,14 @@ function severityOf(story: Story, first: readonly string[] = [], second = first,
   return describeFailure('schedule', failed as Failed, scenarioOf(call), { a: 'run', b: 'run' }).severity;
 }
 
-test('a lost toggle is information, unless more differs or the race is written down', () => {
+test('a lost toggle is info, unless more differs or the user wrote the call', () => {
   assert.equal(severityOf(lostToggle), 'info');
   assert.equal(severityOf(lostToggle, [], [], { kind: 'source', text: 'flip()' }), 'error');
   assert.equal(severityOf({ ...lostToggle, alone: done(false) }), 'error');
   assert.equal(severityOf({ ...lostToggle, actual: { ...done(true), ...table('prizes', { name: 'x' }) } }), 'error');
 });
 
-test('a row too many is information only if it records a step, holds no amount and is not counted', () => {
+test('an extra row is info only if it logs a state change, has no amount and is not read by the call', () => {
   const [before, closed] = [table('orders', { state: 'open' }), table('orders', { state: 'shipped' })];
   const severityWith = (row: Values, second: readonly string[] = ['SELECT orders']) => {
     const notes = (count: number) => Array.from({ length: count }, (_, n) => ({ id: `70010000${n}`, of: '700000001', ...row }));
@@ -219,14 +219,14 @@ test('a row too many is information only if it records a step, holds no amount a
   assert.equal(severityWith({ to: 'shipped' }, ['SELECT notes']), 'error');
 });
 
-test('a new row without an optional reference is information, and an old one that loses it is not', () => {
+test('a missing optional reference is info on a new row, and an error on an existing row', () => {
   const rows = (shelf: string | null) => ({ ...table('shelves', { name: 'x' }), items: [{ id: '700100001', shelf }] });
   const story = { serial: rows('700000001'), actual: rows(null) };
   assert.equal(severityOf({ ...story, before: table('shelves', { name: 'x' }) }), 'info');
   assert.equal(severityOf({ ...story, before: story.serial, alone: story.serial }), 'error');
 });
 
-test('two replacements that merge are information, and a repeated row or a second default is not', () => {
+test('two merged delete-and-insert replacements are info, but a duplicate row or a second default is an error', () => {
   const tags = (...names: string[]) => table('tags', ...names.map((name) => ({ name })));
   const replaced = { serial: tags('b'), reversed: tags('a'), actual: tags('a', 'b') };
   const replace = ['DELETE tags', 'INSERT tags'];
@@ -251,7 +251,7 @@ test('only a repeated integer in an ordering column is a tie', () => {
     'orders.sequence',
   ])
     assert.equal(ties(...(name.split('.') as [string, string])), 0, name);
-  // Another list has these positions too.
+  // A second list in the same table reuses these positions.
   assert.equal(ties('items', 'position', [0, 1, 2, 0, 1], [0, 1, 2, 0, 0]), 1);
   assert.equal(ties('items', 'position', [0, 1], [1, 0]), 0);
   assert.equal(ties('items', 'position', [0], [0, 0]), 0);
@@ -276,7 +276,7 @@ test('a difference names its column and its row, and a long value shows only wha
   ]);
 });
 
-test('a long answer is shown without the fields of its struct', () => {
+test("a long return value is shown without its struct's fields", () => {
   const order = { struct: 'Shop.Order', map: [[{ atom: ':note' }, 'lorem ipsum '.repeat(20)]] } as const;
   const b = { value: { tuple: [{ atom: ':ok' }, [order]] } };
   assert.equal(failureOf({ ...lostVote, b }).differences.at(-1), 'call b: {:ok, [%Shop.Order{…}]}; in a serial order: :ok');
@@ -307,7 +307,7 @@ test('secrets are compared, and not shown', async () => {
   assert.equal(new Set(scenarios.map(({ id }) => id)).size, 6);
 });
 
-/** `a SELECT items`, with frames such as `get:3`, innermost first. */
+/** Builds a step from text such as `a SELECT items`, and stack frames such as `get:3`, innermost first. */
 function step(text: string, ...frames: string[]): Step {
   const [side, verb = '', ...tables] = text.split(' ') as [Side, ...string[]];
   const stack = frames.map(
@@ -329,7 +329,7 @@ function step(text: string, ...frames: string[]): Step {
   };
 }
 
-test('the stale read is the one before the switch, or one that the other call overtakes', () => {
+test("staleReadOf picks the read before the switch, or one that the other call's write invalidates", () => {
   const staleIn = (schedule: string, lostIn?: string) => {
     const steps = schedule.split(', ').map((text) => step(text));
     const stale = staleReadOf(steps, lostIn);
@@ -345,7 +345,7 @@ test('the stale read is the one before the switch, or one that the other call ov
   assert.equal(staleIn('a SELECT users, a UPDATE items, b UPDATE items, b UPDATE bins, a UPDATE bins'), undefined);
 });
 
-test('a line that runs a whole transaction is not said to read', () => {
+test('the message for a line that runs a whole transaction names the stale query', () => {
   const messageOf = (read: string) => {
     const steps = ['a', 'b'].flatMap((side) => [step(`${side} SELECT polls`, read)]);
     steps.push(...['b', 'a'].flatMap((side) => [step(`${side} UPDATE polls`, 'vote:9'), step(`${side} COMMIT`, 'vote:9')]));
@@ -357,7 +357,7 @@ test('a line that runs a whole transaction is not said to read', () => {
   assert.match(messageOf('vote:5'), /What is read here is stale/);
 });
 
-test('a finding stands in the function that acts on the read, not in a getter or a caller', () => {
+test('a finding is located in the function that acts on the read, not in a getter or a caller', () => {
   const lineOf = (read: readonly string[], write: readonly string[]) =>
     causeOf({ read: step('a SELECT items', ...read), write: undefined, sequel: step('a UPDATE items', ...write) }, [])?.frame.line;
   assert.equal(lineOf(['get:3', 'buy:10', 'web:30'], ['take:5', 'buy:12', 'web:30']), 10);
@@ -374,7 +374,7 @@ test('a finding stands in the function that acts on the read, not in a getter or
   assert.equal(lineOf(['get:3', 'buy:10'], ['take:5']), 10);
 });
 
-test('another subject of a mail is information, and another recipient or a mail too many is a warning', () => {
+test('a different mail subject is info, and a different recipient or an extra mail is a warning', () => {
   const mails = (...sent: readonly string[]): Rows => ({
     'mail:sent': sent.map((text) => ({ to: text.split(' ')[0] ?? '', subject: text.split(' ')[1] ?? '' })),
   });
@@ -389,7 +389,7 @@ test('another subject of a mail is information, and another recipient or a mail 
   );
 });
 
-test('another subject in one schedule does not hide a mail too many in the next', async () => {
+test('a different subject in one schedule does not hide an extra mail in the next', async () => {
   const mails = (...subjects: readonly string[]): Rows => ({ 'mail:sent': subjects.map((subject) => ({ to: 'ann', subject })) });
   const [history, run] = historyOf({ serial: {}, actual: {} });
   const stage: Stage = {

@@ -1,4 +1,4 @@
-/** `netsplit race --fix` without nodes: what counts as other behaviour or a new mishap, and how edits are written. */
+/** Tests `netsplit race --fix` without nodes: detecting changed behaviour and new errors, and writing the edits. */
 import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
@@ -38,14 +38,14 @@ const history: History = {
   runs: [run({ token: 'x' }), run({ token: 'y' })],
 };
 
-test('a value that varies anyway is no change of behaviour, but a time that is no longer written is', () => {
+test('a value that varies between runs is not a behaviour change, but a timestamp that is no longer written is', () => {
   assert.equal(changeOfBehaviour(history, [run({ token: 'z', updated_at: '2026-01-01 10:00:30' })], true), undefined);
   const untouched = run({ token: 'z', updated_at: item.updated_at });
   assert.match(changeOfBehaviour(history, [untouched], true) ?? '', /no longer writes items\.updated_at/);
   assert.equal(changeOfBehaviour(history, [untouched], false), undefined);
 });
 
-test('a deadlock is told from other errors of the database', async () => {
+test('a deadlock is distinguished from other database errors', async () => {
   const [sightings, scenario] = [new Sightings(), { id: 'x' } as Scenario];
   for (const message of ['ERROR 40P01 (deadlock_detected) deadlock detected', 'ERROR 23505 (unique_violation) duplicate key']) {
     const stage = { run: async (_: RunRequest) => run({}, { raised: 'Postgrex.Error', message, stack: [] }) } as Stage;
@@ -60,7 +60,7 @@ test('a deadlock is told from other errors of the database', async () => {
   );
 });
 
-test('a refusal is needless only if no serial order has one', async () => {
+test('an error return counts as needless only if no serial order has one', async () => {
   const [sightings, scenario] = [new Sightings(), { id: 'x' } as Scenario];
   const stage = { run: async (_: RunRequest) => run({}, { value: { tuple: [{ atom: ':error' }, { atom: ':stale' }] } }) } as Stage;
   await sightings.watch(stage, scenario).run({} as RunRequest);
@@ -69,7 +69,7 @@ test('a refusal is needless only if no serial order has one', async () => {
   assert.equal(refusesNeedlessly(sightings.of(scenario)), false);
 });
 
-test('a race at a line that the others run too is fixed first, unless its edit would be in two functions', () => {
+test('a race at a line shared with other races is fixed first, unless it is between two functions', () => {
   const placeAt = (line: number) => ({ path: 'a.ex', line });
   const finding = (line: number, b: string, ...others: number[]) => {
     const steps = [line, ...others].map((each) => ({ side: 'a' as const, node: 'a', label: '', place: placeAt(each) }));
@@ -94,7 +94,7 @@ const files = filesOf([
 ]);
 const textsIn = (root: string) => Object.fromEntries(readdirSync(root).map((name) => [name, readFileSync(path.join(root, name), 'utf8')]));
 
-test('an overtaken finding is tried again last, and that counts only if fewer edits fix as much', async () => {
+test('a second round puts a possibly redundant fix last, and is kept only if it fixes as much with fewer edits', async () => {
   const cured: Fix = { status: 'cured', by: 2, proof: '', tried: [] };
   const first: Round = { fixes: [proven(0), cured, proven(1)], overtaken: [0] };
   const fewer: Round = { fixes: [cured, cured, proven(0)], overtaken: [] };
@@ -119,13 +119,13 @@ test('an overtaken finding is tried again last, and that counts only if fewer ed
   for (const second of worse) assert.deepEqual(await outcome(first, { ...fewer, ...second }), ['012,201', first.fixes, undefined]);
 });
 
-test('edits on top of each other are written together', () => {
+test('successive edits to the same file are combined when written', () => {
   const root = writeProject({ 'a.ex': 'a\r\n', 'b.ex': 'b' });
   assert.equal(writeEdits(files, root), undefined);
   assert.deepEqual(textsIn(root), { 'a.ex': 'a2\r\n', 'b.ex': 'b1', '2_index.exs': 'new' });
 });
 
-test('no edit is written if one file has changed, is gone, or is in the way', () => {
+test('no edit is written if a file has changed, is missing, or exists where a new one should go', () => {
   for (const [texts, obstacle] of [
     [{ 'a.ex': 'a\r\n', 'b.ex': 'saved since' }, 'b.ex'],
     [{ 'a.ex': 'a\r\n' }, 'b.ex'],
@@ -137,7 +137,7 @@ test('no edit is written if one file has changed, is gone, or is in the way', ()
   }
 });
 
-test('an edit that uncovers a stale read of another table is joined with the edit for that', () => {
+test('a fix that uncovers a stale read of another table is combined with the fix for that read', () => {
   const staleIn = (table: string) => {
     const steps = [{ does: 'read', tables: [table], stack: [], isInTransaction: false, isBlamed: true } as const];
     return {
@@ -158,7 +158,7 @@ test('an edit that uncovers a stale read of another table is joined with the edi
   });
 });
 
-test('--save keeps the failure at a limit beside the lost update, and one of those that differ only in numbers', () => {
+test('--save keeps each distinct failure, but only one of those that differ just in numbers', () => {
   const failure = (message: string, name?: string) =>
     ({ calls: { a: 'f', b: 'f' }, message, steps: [], differences: [], raceFile: name && { name } }) as unknown as RaceFailure;
   const all = [failure('litres is 4'), failure('litres is 40', 'lost'), failure('litres is -7', 'again'), failure('both succeed', 'limit')];

@@ -1,4 +1,4 @@
-/** How many lanes a race gets, and how they divide its scenarios. */
+/** Tests how many parallel lanes (workers) a race run gets, and how they share its scenarios. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import fc from 'fast-check';
@@ -18,7 +18,7 @@ test('the lanes are limited by scenarios, cores, memory and connections', () => 
   );
 });
 
-test('whenever lanes join, each item runs once, alone on its lane, and none outlives an error', async () => {
+test('with lanes added at any time, each item runs once, one per lane, and none runs on after an error is returned', async () => {
   const property = fc.asyncProperty(fc.scheduler(), fc.nat(8), fc.nat(16), async (scheduler, count, failing) => {
     const lanes = new Lanes('a');
     for (const lane of 'bc') void scheduler.schedule(Promise.resolve()).then(() => lanes.add(lane));

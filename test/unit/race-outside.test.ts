@@ -1,4 +1,4 @@
-/** The tables of effects, and the stubs of a saved race. */
+/** Tests how side effects (jobs, mail) are compared as pseudo-tables, and the stubs generated for a saved race. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { withoutCodes } from '../../lab/oracles/race/outside';
@@ -11,7 +11,7 @@ const jobs = [
 ];
 const mail = { table: 'mail:sent', row: { to: 'ann@example.com' } };
 
-test("each worker's jobs and the mail are tables", () => {
+test("each Oban worker's jobs, and sent mail, become pseudo-tables", () => {
   const keys = {};
   const rows = withEffects({ orders: [{ id: '3' }], 'private.oban_jobs': jobs }, [mail, mail], [], keys);
   assert.deepEqual(rows, {
@@ -23,7 +23,7 @@ test("each worker's jobs and the mail are tables", () => {
   assert.deepEqual(keys, { 'job:Shop.Digest': 'id', 'job:Shop.Reminder': 'id' });
 });
 
-test('what is ignored of oban_jobs, or of a kind of effect, stays ignored', () => {
+test('ignore entries for oban_jobs and mail also apply to the pseudo-tables', () => {
   assert.deepEqual(withEffects({ oban_jobs: jobs }, [mail], ['oban_jobs', 'mail'], {}), { oban_jobs: jobs });
   assert.deepEqual(withEffects({ oban_jobs: jobs }, [], ['oban_jobs.meta'], {})['job:Shop.Digest'], [{ id: '1', worker: 'Shop.Digest' }]);
 });
@@ -39,7 +39,7 @@ const rate = (answer: string | null, ...patterns: (string | null)[]): Answered =
   answer,
 });
 
-test('a stub matches only the argument that tells its answers apart', () => {
+test('a generated stub matches only the argument that distinguishes its results', () => {
   assert.equal(stubsSource([rate('1', '"EUR"')], [rate('1', '"USD"')]), 'Mox.stub(Bank, :rate, fn _ -> 1 end)');
   assert.equal(stubsSource([rate('1')], []), 'Mox.stub(Bank, :rate, fn -> 1 end)');
   assert.equal(
@@ -48,12 +48,12 @@ test('a stub matches only the argument that tells its answers apart', () => {
   );
 });
 
-test('answers to equal arguments come in turn, as the first call had them', () => {
+test('a generated stub returns results for equal arguments in the order that the first call saw', () => {
   assert.match(stubsSource([rate(':error', null), rate(':ok', null)], []) ?? '', /case turn do\s+0 ->\s+:error\s+_ ->\s+:ok\s+end/);
   assert.equal(stubsSource([rate('1', null)], [rate('2', null)]), 'Mox.stub(Bank, :rate, fn _ -> 1 end)');
 });
 
-test('the stubs of a fake include what only the failure reached, and leave out other fakes', () => {
+test('stubs for a fake include functions reached only in the failing run, and omit other fakes', () => {
   const fake = (name: string, more: Partial<FakeFunction> = {}): FakeFunction => ({
     owner: 'Bank',
     function: `:${name}`,
@@ -80,6 +80,6 @@ test('the stubs of a fake include what only the failure reached, and leave out o
   assert.equal(stubsSource([], [], [fake('refund', { capture: null })], ['provider:Bank.refund/1']), undefined);
 });
 
-test('a race with an answer that has no source cannot be saved', () => {
+test('no stubs are generated if a result cannot be written as source', () => {
   assert.equal(stubsSource([rate(null)], []), undefined);
 });

@@ -1,4 +1,4 @@
-/** Which recorded requests are raced, and which of their failures share a cause with a call's. */
+/** Tests which recorded web requests are raced, and when their failures share a cause with a function call's failure. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import type { CallEvent, RecordedEvent } from '../../lab/race/from-tests/recording';
@@ -9,7 +9,7 @@ import { withSharedCauses } from '../../lab/race/same-cause';
 const tables = ['users', 'ferries', 'tickets'];
 const relations = [...tables, 'view'];
 
-/** `calls` has the statements of each call, separated by `|`. A table is a read of it, and with `!` a write. */
+/** `calls` lists the statements of each function call, separated by `|`. `table` is a read and `table!` a write. */
 function request(name: string, calls: string, more: Partial<CallEvent> = {}): CallEvent {
   const statements = calls
     .split(' | ')
@@ -29,7 +29,7 @@ async function chosen(...calls: readonly CallEvent[]): Promise<readonly string[]
   return names;
 }
 
-test('a request is raced only if its call cannot show the same', async () => {
+test('a web request is raced only if racing its single calls could not show the same bug', async () => {
   for (const calls of ['tickets | tickets!', 'view | tickets!', 'ferries! | tickets!'])
     assert.deepEqual(await chosen(request('buy', calls)), ['buy'], calls);
   for (const calls of ['tickets tickets!', 'users | tickets!', 'tickets! | tickets'])
@@ -46,7 +46,7 @@ test('a request replaces the calls in its transaction, unless it cannot be repla
   assert.deepEqual(await chosen(call, request('buy', 'ferries | tickets!', { skipped: 'live-event' })), ['sell', 'buy']);
 });
 
-test("a request's failure moves to its call, unless the request has a check or a read of its own", () => {
+test("a request's failure is reported at the underlying call, unless the request has its own check or read", () => {
   const result = (a: object, path: string, conflicts: object) =>
     ({
       scenario: { a: { kind: 'recorded', ...a } },

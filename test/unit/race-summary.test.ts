@@ -1,4 +1,4 @@
-/** The short summary of `netsplit race`, from results as data. */
+/** Tests the short summary of `netsplit race`, using synthetic results. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { afterYourFix, type Ending, toVerify } from '../../cli/src/lab/next-command';
@@ -32,7 +32,7 @@ function textOf(results: readonly ScenarioResult[], more: Partial<RaceReport> = 
   );
 }
 
-test('a pass says what the calls returned, and advises the tests only where they can be recorded', () => {
+test('a passing summary shows the return values, and advises --from-tests only with a database', () => {
   const pay = result('pay', { returned: { a: ':ok', b: '{:error, _}' } });
   assert.match(
     textOf([pay]),
@@ -41,7 +41,7 @@ test('a pass says what the calls returned, and advises the tests only where they
   assert.match(textOf([pay], { hasDatabase: true }), /\n`netsplit race --from-tests` .+ other 2 functions/);
 });
 
-test('a long run lists what did not pass, and the gaps that the user can close', () => {
+test('the summary of a long run lists only scenarios that did not pass, and gaps that the user can close', () => {
   const group = { statements: 1, tables: [], reason: 'process' } as const;
   const leftOut = [{ ...group, name: 'Shop.sync/0' }, { ...group, name: 'Shop.seed/0', reason: 'other-shard' } as const];
   const text = textOf(
@@ -61,13 +61,13 @@ test('a long run lists what did not pass, and the gaps that the user can close',
   ]);
 });
 
-test('a hidden failure, an unchecked run and an empty one are no pass', () => {
+test('a known failure, an unchecked run and an empty run are not summarised as passed', () => {
   assert.match(textOf([result('pay', { status: 'failed' })]), /known {2}pay\n\nNo new failure\.\n/);
   assert.match(textOf([], { checked: { ...checked, unchecked: 'no test writes.' } }), /^Inconclusive: /);
   assert.match(textOf([]), /^No race ran\.\n/);
 });
 
-test('the next command keeps the project, the fence and `mix`, and repeats no expression', () => {
+test('the advised next command keeps --project, --offline and the `mix` prefix, and repeats no --call expression', () => {
   const saved = endingOf(['--from-tests', '--offline'], { saved: ['a.race.exs'], root: '/shop/app' }, { NETSPLIT_UNDER_MIX: '1' });
   assert.equal(afterYourFix(saved), 'After your fix, run `mix netsplit race --offline --project app`.');
   assert.equal(toVerify(saved, false), 'After your fix, run `mix netsplit verify --offline --project app`.');

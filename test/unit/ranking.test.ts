@@ -1,4 +1,4 @@
-/** How the rules of lost updates and of check-then-act races rank what they find, in small projects. */
+/** Tests the severities that the lost-update and check-then-act rules assign, in small projects. */
 
 import assert from 'node:assert/strict';
 import test from 'node:test';
@@ -12,7 +12,7 @@ const ranking = rules.filter(({ id }) => /read-modify-write|get-then-put|check-t
 
 type Modules = Readonly<Record<string, string>>;
 
-/** Each module is a file, and the first is linted. A name that begins with a digit is that of a migration. */
+/** Lints the first module, with each module in its own file. A name that starts with a digit becomes a migration. */
 function linted(modules: Modules) {
   const facts = Object.entries({ ...modules, Peers: 'def join(peer), do: Node.connect(peer)' }).map(([name, body]) =>
     /^\d/.test(name)
@@ -25,7 +25,7 @@ function linted(modules: Modules) {
   return result;
 }
 
-/** The severities, with the messages and related places; or why nothing is reported. */
+/** Defines a test that matches `expected` against each finding's severity and messages, or against `nothing` plus the reason. */
 function says(name: string, expected: RegExp, modules: Modules): void {
   test(name, () => {
     const { findings, settled } = linted(modules);
@@ -58,37 +58,40 @@ const row = (field: string, change = '+ 1', before = '') => `
   end`;
 const asked = { Web: request('Rows.change(id)') };
 
-says('attempts that a request counts', /^warning.*Two requests.*attempts go uncounted/, { Rows: row('attempts'), ...asked });
-says('failures that decide a lockout', /^warning.*attempts/, {
+says('an attempt counter updated by a request is a warning', /^warning.*Two requests.*attempts go uncounted/, {
+  Rows: row('attempts'),
+  ...asked,
+});
+says('a failure counter that decides a lockout is a warning', /^warning.*attempts/, {
   Rows: row('failed_logins'),
   Lockout: 'def locked?(%{failed_logins: n}), do: n >= 5',
   ...asked,
 });
-says('failures that decide nothing', /^info/, { Rows: row('failed_logins'), ...asked });
-says('the attempts of a job are its own', /^info/, { Rows: row('attempts'), Work: job('Rows.change(id)') });
-says('attempts that are only recorded beside an error', /^info/, {
+says('a failure counter that decides nothing is info', /^info/, { Rows: row('failed_logins'), ...asked });
+says('an attempt counter updated only by a job is info', /^info/, { Rows: row('attempts'), Work: job('Rows.change(id)') });
+says('an attempt counter stored together with an error is info', /^info/, {
   Rows: row('attempts', '+ 1, last_error: :timeout'),
   ...asked,
 });
-says('attempts that nothing is seen to reach', /^info/, { Rows: row('attempts') });
-says('what is checked and then taken from is stock', /^warning.*Two jobs.*an amount/, {
+says('an attempt counter with no known caller is info', /^info/, { Rows: row('attempts') });
+says('a field that is checked and then decremented counts as stock, and is a warning', /^warning.*Two jobs.*an amount/, {
   Rows: row('left', '- 1', 'if row.left < 1, do: raise("sold out")'),
   Work: job('Rows.change(id)'),
 });
-says('uses up to a limit of the row', /^warning/, {
+says('a counter checked against a limit in its row is a warning', /^warning/, {
   Rows: row('uses', '+ 1', 'if row.uses >= row.max_uses, do: raise("used up")'),
   ...asked,
 });
-says('a supply is taken from', /^warning/, { Rows: row('quantity', '- 2'), ...asked });
-says('a quantity is added to', /^info/, { Rows: row('quantity'), ...asked });
-says('views that a request counts', /^info/, { Rows: row('views'), ...asked });
-says('a tally of tokens', /^info.*statistic/, { Rows: row('total_tokens', '+ 20'), ...asked });
-says('a tally of tokens that has a limit', /^warning/, {
+says('decrementing a quantity is a warning', /^warning/, { Rows: row('quantity', '- 2'), ...asked });
+says('incrementing a quantity is info', /^info/, { Rows: row('quantity'), ...asked });
+says('a view counter is info', /^info/, { Rows: row('views'), ...asked });
+says('a token total without a limit is info', /^info.*statistic/, { Rows: row('total_tokens', '+ 20'), ...asked });
+says('a token total checked against a limit is a warning', /^warning/, {
   Rows: row('total_tokens', '+ 20'),
   Quota: 'def over?(row), do: row.total_tokens > 1_000',
   ...asked,
 });
-says('a balance that a LiveView changes itself', /^warning.*Two LiveViews/, {
+says('a balance updated by a LiveView is a warning', /^warning.*Two LiveViews/, {
   Page: `${liveView('change(id)')}${row('balance').replace('def', 'defp')}`,
 });
 
@@ -103,45 +106,51 @@ const transition = (effect: string, to = 'paid') => `
 const mail = 'Mailer.deliver(Emails.receipt(order))';
 const settling = { Web: request('Orders.settle(id)') };
 
-says('a paid order is mailed twice', /^warning.*email is sent twice.*one payment is processed twice/, {
+says('a mail after marking an order paid in a request is a warning', /^warning.*email is sent twice.*one payment is processed twice/, {
   Orders: transition(mail),
   ...settling,
 });
-says('by the handler of a webhook', /^warning/, {
+says('a mail after marking an order paid in a webhook handler is a warning', /^warning/, {
   Orders: transition(mail),
   Hook: '@behaviour Stripe.WebhookHandler\ndef handle_event(%{id: id}), do: Orders.settle(id)',
 });
-says('by a job', /^warning/, { Orders: transition(mail), Work: job('Orders.settle(id)') });
-says('not by a unique job', /^info/, { Orders: transition(mail), Work: job('Orders.settle(id)', ', unique: [period: 60]') });
-says('an order is fulfilled twice', /^warning.*`start` runs twice.*stock/, {
+says('a mail after marking an order paid in a job is a warning', /^warning/, { Orders: transition(mail), Work: job('Orders.settle(id)') });
+says('a mail after marking an order paid in a unique job is info', /^info/, {
+  Orders: transition(mail),
+  Work: job('Orders.settle(id)', ', unique: [period: 60]'),
+});
+says('fulfilment after a racy status change is a warning', /^warning.*`start` runs twice.*stock/, {
   Orders: transition('Fulfilment.start(order)', 'confirmed'),
   Fulfilment: 'def start(order), do: Repo.insert!(%Parcel{order_id: order.id})',
   ...settling,
 });
-says('a row that a context of credits only updates', /^nothing/, {
+says('an update helper in a credits module is not reported as a side effect', /^nothing/, {
   Orders: transition('Credits.update_request(order)'),
   Credits: 'def update_request(order), do: Repo.insert!(%Entry{order_id: order.id})',
   ...settling,
 });
-says('a credit that is booked once', /^nothing/, {
+says('a credit inserted with `on_conflict: :nothing` is not reported', /^nothing/, {
   Orders: transition('Ledger.credit(order)'),
   Ledger: 'def credit(order), do: Repo.insert!(%Entry{order_id: order.id}, on_conflict: :nothing)',
   ...settling,
 });
-says('an order that was paid is mailed twice', /^warning/, { Orders: transition(mail, 'done').replace(':pending', ':paid'), ...settling });
+says('a mail after a transition out of the paid status is a warning', /^warning/, {
+  Orders: transition(mail, 'done').replace(':pending', ':paid'),
+  ...settling,
+});
 const assigning = (...steps: readonly string[]) => ({
   Orders: `def settle(%Order{agent_id: nil} = order) do\n${steps.join('\n')}\nend`,
   ...settling,
 });
 const assign = 'order |> Ecto.Changeset.change(agent_id: Agents.next()) |> Repo.update!()';
-says('two become the owner', /^warning.*both become the owner/, assigning(assign, mail));
-says('an id that another system gives is no owner', /^info/, assigning('Req.post!("/agents")', assign));
-says('a mail about something else', /^info/, { Orders: transition(mail, 'archived'), ...settling });
-says('a full refund is refused the second time', /^info/, {
+says('a racy assignment of an owner is a warning', /^warning.*both become the owner/, assigning(assign, mail));
+says('storing an id after an external request is info', /^info/, assigning('Req.post!("/agents")', assign));
+says('a mail after a transition unrelated to payment is info', /^info/, { Orders: transition(mail, 'archived'), ...settling });
+says('a full refund is info, since the provider rejects a second one', /^info/, {
   Orders: transition('Stripe.Refund.create(%{charge: id})', 'refunded'),
   ...settling,
 });
-says('a server on every node', /^warning.*Every node runs this process/, {
+says('a transition in a server that runs on every node is a warning', /^warning.*Every node runs this process/, {
   Orders: `${server('settle(id)')}${transition(mail).replace('def', 'defp')}`,
 });
 
@@ -153,14 +162,14 @@ const counter = (more: string, table = ':hits') => `
   ${more}`;
 const count = 'def count(key), do: :ets.lookup_element(:hits, key, 2)';
 
-says('a counter that nothing reads', /^warning/, { Hits: counter('') });
-says('a counter that is returned to nobody', /^warning/, { Hits: counter(count) });
-says('a counter that is shown', /^info.*statistic/, { Hits: counter(count), Web: request('%{hits: Hits.count(id)}') });
-says('counters that are emitted', /^info.*statistic/, {
+says('a counter with no known reader is a warning', /^warning/, { Hits: counter('') });
+says('a counter whose getter has no caller is a warning', /^warning/, { Hits: counter(count) });
+says('a counter that is only displayed is info', /^info.*statistic/, { Hits: counter(count), Web: request('%{hits: Hits.count(id)}') });
+says('counters that are only emitted as telemetry are info', /^info.*statistic/, {
   Hits: counter('def all, do: :ets.tab2list(:hits)'),
   Poll: 'def run, do: Enum.each(Hits.all(), fn {key, n} -> emit(key, n) end)\ndefp emit(key, n), do: :telemetry.execute([:hits], %{n: n}, %{key: key})',
 });
-says('an average that is logged', /^info/, {
+says('a counter used only for a logged average is info', /^info/, {
   Hits: counter(count),
   Log: 'def run(total) do\nn = Hits.count(:all)\nLogger.info("#{if n > 0, do: total / n, else: 0}")\nend',
 });
@@ -176,22 +185,22 @@ for (const decision of [
     Gate: `def pass(id), do: (${decision})`,
     Limit: 'def check(n) when n < 5, do: :ok',
   });
-says('a table of metrics', /^info/, { Hits: counter('', ':metrics') });
-says('a table of metrics that decides', /^warning/, {
+says('a counter in a metrics table is info', /^info/, { Hits: counter('', ':metrics') });
+says('a metrics table used in a condition is a warning', /^warning/, {
   Hits: counter('def hot?(key), do: :ets.lookup_element(:metrics, key, 2) > 9', ':metrics'),
 });
-says('a balance that is only shown', /^warning.*money/, {
+says('a balance is a warning even if it is only displayed', /^warning.*money/, {
   Accounts: 'def add(id), do: Store.put(id, Store.get(id) + 1)\ndef show(id), do: Store.get(id)'.replaceAll('Store', 'BalanceStore'),
   Web: request('[Accounts.add(id), Accounts.show(id)]'),
 });
-says('a number that is drawn and shown', /^warning/, {
+says('a sequence number returned to the caller is a warning', /^warning/, {
   Tickets: 'def draw do\nn = Store.get(:last) + 1\nStore.put(:last, n)\nn\nend',
   Web: request('Tickets.draw()'),
 });
-says('timings that are logged', /^info.*statistic/, {
+says('timings that are only logged are info', /^info.*statistic/, {
   Probe: 'def add(id, elapsed), do: Store.put(id, [elapsed | Store.get(id)])\ndef log(id), do: Logger.info(inspect(Store.get(id)))',
 });
-says('a list that is only shown', /^warning/, {
+says('a list of user data is a warning even if it is only displayed', /^warning/, {
   Inbox: 'def add(id, note), do: Store.put(id, [note | Store.get(id)])\ndef all(id), do: Store.get(id)',
   Web: request('Inbox.all(id)'),
 });
@@ -204,25 +213,28 @@ const cached = (more: string, name = 'tags') => `
   ${more}`;
 const fill = (key = ':tags') => `def fill, do: Cachex.put(:shop, ${key}, Repo.all(Tag))`;
 
-says('a cache that is filled on a miss', /^info.*copy/, {
+says('a cache that is refilled on a miss is info', /^info.*copy/, {
   Tags: cached('def all do\nwith {:ok, nil} <- Cachex.get(:shop, :tags), do: Cachex.put(:shop, :tags, Repo.all(Tag))\nend'),
 });
-says('a copy that is rebuilt at intervals', /^info.*copy/, { Tags: cached(fill()), Refresh: server('Tags.fill()') });
-says('a cache with a loader', /^info.*copy/, {
+says('a periodically rebuilt cache is info', /^info.*copy/, { Tags: cached(fill()), Refresh: server('Tags.fill()') });
+says('a cache with a loader function is info', /^info.*copy/, {
   Tags: cached('def all, do: Cachex.fetch(:shop, :tags, fn _ -> {:commit, Repo.all(Tag)} end)'),
 });
-says('a count that is taken again', /^info.*copy/, {
+says('a counter that a job recomputes is info', /^info.*copy/, {
   Hits: counter(''),
   Recount: job(':ets.insert(:hits, {id, Repo.aggregate(Visit, :count)})'),
 });
-says('a value that is overwritten at intervals', /^info.*copy/, {
+says('a periodically overwritten value is info', /^info.*copy/, {
   Hits: counter(''),
   Sync: server(':ets.insert(:hits, {id, Upstream.count(id)})'),
 });
-says('a counter that is reset at intervals', /^warning/, { Hits: counter(''), Sync: server(':ets.insert(:hits, {id, 0})') });
-says('data that is only loaded at the start', /^warning/, { Tags: cached(fill()), App: application('[Tags.fill()]') });
-says('another key is rebuilt', /^warning/, { Tags: cached(fill(':brands')), Refresh: server('Tags.fill()') });
-says('a copy of stock that decides', /^warning/, {
+says('a periodically reset counter is a warning', /^warning/, { Hits: counter(''), Sync: server(':ets.insert(:hits, {id, 0})') });
+says('a cache that is loaded only at startup is a warning', /^warning/, { Tags: cached(fill()), App: application('[Tags.fill()]') });
+says('a cache entry is a warning if only another key is rebuilt', /^warning/, {
+  Tags: cached(fill(':brands')),
+  Refresh: server('Tags.fill()'),
+});
+says('cached stock used in a condition is a warning even if it is rebuilt', /^warning/, {
   Tags: cached(`${fill(':stock')}\ndef left?, do: length(Cachex.get!(:shop, :stock)) > 0`, 'stock'),
   Refresh: server('Tags.fill()'),
 });
@@ -257,25 +269,32 @@ for (const [store, Hits] of Object.entries(stores)) {
     });
 }
 
-says('a process that registers itself', /^nothing Only a process that has registered/, {
+says('a single writer that registers its own name is not reported', /^nothing Only a process that has registered/, {
   Hits: stores.ets,
   Loop: `def run(id) do\nProcess.register(self(), :loop)\n${bump}\nend`,
 });
-says('a pool of writers', /^warning/, { Hits: stores.ets, Owner: server(bump, ''), App: application('for(n <- 1..4, do: {Owner, n})') });
-says('a singleton, and a request that writes the same field', /^warning.*Another process writes it here/, {
+says('a pool of writers is a warning', /^warning/, {
+  Hits: stores.ets,
+  Owner: server(bump, ''),
+  App: application('for(n <- 1..4, do: {Owner, n})'),
+});
+says('a singleton is a warning if a request writes the same field', /^warning.*Another process writes it here/, {
   Hits: stores.repo,
   ...singletons['a global name'],
   Web: request('Repo.update_all(Row, inc: [balance: id])'),
 });
-says('a table of Mnesia that stays on its node', /^nothing Only Owner/, {
+says('a node-local Mnesia table with one writer per node is not reported', /^nothing Only Owner/, {
   Hits: `${stores.mnesia}\ndef setup, do: :mnesia.create_table(:hits, ram_copies: [node()])`,
   Owner: server(bump),
 });
-says('every caller gives its pid for the key', /^nothing Every caller writes under its own pid/, {
+says('a key that is always the pid of the caller is not reported', /^nothing Every caller writes under its own pid/, {
   Hits: stores.ets,
   Web: request('Hits.bump(self())'),
 });
-says('one caller gives another key', /^warning/, { Hits: stores.ets, Web: request('[Hits.bump(self()), Hits.bump(id)]') });
+says('a pid key is a warning if one caller passes another key', /^warning/, {
+  Hits: stores.ets,
+  Web: request('[Hits.bump(self()), Hits.bump(id)]'),
+});
 
 const spending = (helper: string) => `
   def repair(truck), do: update!(truck, %{budget: truck.budget - price(truck)})
@@ -295,25 +314,37 @@ const claim = (...migrations: readonly string[]): Modules => ({
 const created = 'create table(:wins)\ncreate unique_index(:wins, [:crew])';
 const [raises, duplicates] = [/second insert raises\. /, /later lookups raise on the duplicate/];
 
-says('an index', raises, claim(created));
-says('a dropped index', duplicates, claim(created, 'drop index(:wins, [:crew])'));
-says('dropped by its name in SQL', duplicates, claim(created, 'execute "DROP INDEX IF EXISTS wins_crew_index"'));
+says('a unique index makes the second insert raise', raises, claim(created));
+says('a dropped index allows duplicates', duplicates, claim(created, 'drop index(:wins, [:crew])'));
+says('an index dropped by name in raw SQL allows duplicates', duplicates, claim(created, 'execute "DROP INDEX IF EXISTS wins_crew_index"'));
 says(
-  'dropped and made again',
+  'a dropped and recreated index makes the second insert raise',
   raises,
   claim(created, 'drop_if_exists unique_index(:wins, :crew)', 'create index(:wins, ["crew"], unique: true)'),
 );
-says('dropped on the way down', raises, claim(created, 'def down, do: undo()\ndefp undo, do: drop(index(:wins, [:crew]))'));
-says('its column is removed', duplicates, claim(created, 'alter table(:wins) do\nremove :crew\nend'));
 says(
-  'a wider index',
+  'an index dropped only in `down` makes the second insert raise',
+  raises,
+  claim(created, 'def down, do: undo()\ndefp undo, do: drop(index(:wins, [:crew]))'),
+);
+says('an index whose column was removed allows duplicates', duplicates, claim(created, 'alter table(:wins) do\nremove :crew\nend'));
+says(
+  'an index with more columns than the lookup is pointed out',
   /more columns than the lookup/,
   claim(created, 'drop index(:wins, [:crew])\ncreate unique_index(:wins, [:crew, :day, :driver])'),
 );
-says('a partial index', /only some rows/, claim('create table(:wins)\ncreate unique_index(:wins, [:crew], where: "day > 0")'));
-says('an index in SQL', raises, claim('create table(:wins)\nexecute "CREATE UNIQUE INDEX one ON wins (crew, day)", "DROP INDEX one"'));
 says(
-  'a renamed table and column',
+  'a partial index is pointed out',
+  /only some rows/,
+  claim('create table(:wins)\ncreate unique_index(:wins, [:crew], where: "day > 0")'),
+);
+says(
+  'a unique index created in raw SQL makes the second insert raise',
+  raises,
+  claim('create table(:wins)\nexecute "CREATE UNIQUE INDEX one ON wins (crew, day)", "DROP INDEX one"'),
+);
+says(
+  'a unique index is tracked through table and column renames',
   raises,
   claim(
     'create table(:races)\ncreate unique_index(:races, [:team])',
@@ -322,13 +353,13 @@ says(
   ),
 );
 
-test('the upsert names the index that exists, and there is none for a wider one', () => {
+test('the suggested upsert targets the existing unique index, and is withheld if the index has more columns', () => {
   const editsOf = (modules: Modules) => JSON.stringify(linted(modules).findings.flatMap(({ suggestions }) => suggestions?.() ?? []));
   assert.match(editsOf(claim(created)), /conflict_target: \[:crew\]/);
   assert.equal(editsOf(claim('create table(:wins)\ncreate unique_index(:wins, [:crew, :day, :driver])')), '[]');
 });
 
-says('a bonus is granted with a row that is not unique', /^warning.*money/, {
+says('a bonus granted after an insert without a unique index is a warning', /^warning.*money/, {
   ...claim('create table(:wins)'),
   Wins: 'def claim(id) do\nunless Repo.get_by(Win, crew: id) do\nRepo.insert!(%Win{crew: id})\nBonus.grant(id)\nend\nend',
   Bonus: 'def grant(id), do: Repo.insert!(%Entry{crew: id})',

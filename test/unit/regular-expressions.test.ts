@@ -1,4 +1,4 @@
-/** A project's text may be long and strange: no regular expression that reads it takes longer than the text grows by. */
+/** Project text may be long or adversarial, so every regular expression that reads it must run in linear time. */
 import assert from 'node:assert/strict';
 import path from 'node:path';
 import test from 'node:test';
@@ -6,7 +6,7 @@ import { type Node, SyntaxKind } from 'typescript/unstable/ast';
 import { API } from 'typescript/unstable/sync';
 import { isLinear as isLinearPattern } from '../support/linear';
 
-/** Every regular expression of the sources below a folder, as it is written, with its file. */
+/** Returns each regular expression literal in the folder's TypeScript project, with its file. */
 function expressionsIn(api: API, folder: string): readonly { readonly file: string; readonly text: string }[] {
   const configuration = path.resolve(folder, 'tsconfig.json');
   const project = api.updateSnapshot({ openProject: configuration }).getProject(configuration);

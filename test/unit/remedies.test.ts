@@ -1,4 +1,4 @@
-/** The code of `netsplit learn --investigation SYMPTOM --code DIR`. */
+/** Tests the code that `netsplit learn --investigation SYMPTOM --code DIR` generates. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { remedyFor } from '../../doctor/remedies';

@@ -1,10 +1,9 @@
-/** Retired rules. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { retiredRules } from '../../core/lint/retired';
 import { rules } from '../../core/rules/index';
 
-test('a retired id is not reused, and the rules that it refers to exist', () => {
+test('a retired rule id is not reused, and the rules that its reason mentions exist', () => {
   const ids = rules.map(({ id }) => id);
   for (const { id, reason, mergedInto } of retiredRules) {
     assert.ok(!ids.includes(id), id);

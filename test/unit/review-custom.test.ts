@@ -1,4 +1,4 @@
-/** What the review finds in code that coordinates nodes without a library, and what looks alike. */
+/** Tests that the review detects hand-written coordination between nodes, and ignores code that only resembles it. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { createExtractor } from '../../core/elixir/extract';
@@ -12,7 +12,7 @@ const extract = await createExtractor();
 
 const mix = 'defmodule App.MixProject do\n  use Mix.Project\n  def project, do: [app: :app, deps: [{:libcluster, "~> 3.3"}]]\nend\n';
 
-/** By the name of each module, its body. */
+/** Module bodies, by module name. */
 type Modules = Readonly<Record<string, string>>;
 
 function review(modules: Modules) {
@@ -340,11 +340,13 @@ def handle_info({:put, row}, s), do: {:ets.insert(:rows, row), s}`,
   ['Raft from configured members', { A: 'def f, do: :ra.start_cluster(:default, :kv, m(), Application.fetch_env!(:app, :members))' }],
 ];
 
-for (const [title, modules, ...expected] of cases) test(title, () => assert.deepEqual(found(modules), expected));
+for (const [title, modules, ...expected] of cases)
+  test(`${title} is ${expected.length > 0 ? 'listed' : 'not listed'} as custom coordination`, () =>
+    assert.deepEqual(found(modules), expected));
 
 const summaryOf = (id: string, modules: Modules): string => review(modules).answers.find((answer) => answer.id === id)?.summary ?? '';
 
-test('the risk is low only where something found prevents split-brain', () => {
+test('the split-brain risk is low only if a detected component prevents it', () => {
   const machine = '@behaviour :ra_machine';
   const risks: readonly (readonly [Modules, RegExp])[] = [
     [{}, /^Not rated/],
@@ -358,7 +360,7 @@ test('the risk is low only where something found prevents split-brain', () => {
   for (const [modules, risk] of risks) assert.match(summaryOf('split-brain-risk', modules), risk);
 });
 
-test('a cache that broadcasts update is not also listed as local', () => {
+test('a cache updated by broadcasts is not also listed as local', () => {
   const { parts } = review({
     A: listener('def handle_info(%{}, s), do: {:ets.delete(:a, 1), s}'),
     B: 'def f, do: {:ets.new(:a, [:named_table]), :ets.new(:b, [:named_table])}',
@@ -372,7 +374,7 @@ test('a cache that broadcasts update is not also listed as local', () => {
   );
 });
 
-test('checks of the project’s own are named beside the risk, and do not lower it', () => {
+test("the project's own quorum and fencing checks are listed with the risk, but do not lower it", () => {
   const table = 'def f, do: :mnesia.create_table(:ledger, disc_copies: [:a@a, :b@b])';
   const checks: readonly (readonly [string, ...string[]])[] = [
     ['def f(quorum), do: length(:mnesia.system_info(:running_db_nodes)) < quorum', 'quorum'],
@@ -395,7 +397,7 @@ test('checks of the project’s own are named beside the risk, and do not lower 
   }
 });
 
-test('what a library does is not stated of the project', () => {
+test('the review presents library behaviour as generic, and notes reads from a replica', () => {
   const { note } = documentOf(review({ A: '@behaviour :ra_machine' })).sides;
   assert.match(note ?? '', /^What each library or pattern does by itself\./);
   const repo = 'use Ecto.Repo, adapter: Ecto.Adapters.Postgres';
@@ -403,7 +405,7 @@ test('what a library does is not stated of the project', () => {
   assert.match(consistency?.points.at(-1)?.text ?? '', /read a replica.*write by RPC/);
 });
 
-test('what Raft guarantees is said of the writes that go through it', () => {
+test("the review limits Raft's guarantees to the writes that go through it", () => {
   const machine = '@behaviour :ra_machine';
   const said = review({ A: machine })
     .answers.flatMap(({ summary, points }) => [summary, ...points.map(({ text }) => text)])
@@ -416,7 +418,7 @@ test('what Raft guarantees is said of the writes that go through it', () => {
   assert.match(summaryOf('split-brain-risk', background), /^Moderate/);
 });
 
-test('the work grows in proportion to the remote calls of a function', () => {
+test('review steps grow linearly with the number of remote calls in a function', () => {
   const stepsFor = (calls: number) =>
     withBudget(Number.POSITIVE_INFINITY, () => {
       review({ Sizes: `def run(n) do\n${':erpc.call(n, fn -> Queue.size() end)\n'.repeat(calls)}end` });

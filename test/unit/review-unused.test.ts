@@ -1,4 +1,4 @@
-/** What a review does not rate because nothing uses it, and what it cannot rate because a dependency hides it. */
+/** Tests how the review treats unused components, and libraries that are used only through another dependency. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { createExtractor } from '../../core/elixir/extract';
@@ -96,7 +96,8 @@ const cases: readonly (readonly [title: string, children: string, files: Files, 
   ['a start outside tests', 'if(Mix.env() == :test, do: [], else: [{Highlander, App.Job}])', {}, 'used'],
 ];
 
-for (const [title, children, files, ...expected] of cases) test(title, () => assert.deepEqual(unused(children, files), expected));
+for (const [title, children, files, ...expected] of cases)
+  test(`${title} counts as: ${expected.join(', ')}`, () => assert.deepEqual(unused(children, files), expected));
 
 test('an unused component is shown, but gives no rating and no consistency model', () => {
   const text = said(`[${registry}]`);
@@ -112,26 +113,26 @@ test('an election without callers is still rated, and has a note', () => {
   assert.doesNotMatch(notes({ ...leader, ...web('def f, do: App.Leader.leader?()') }).join(), /No other code/);
 });
 
-test('a module that a script names, or that is in a package, has no note on its callers', () => {
+test('a module mentioned in a script, or part of a package, gets no "no callers" note', () => {
   const hasNote = (more: Files) => JSON.stringify(review('[]', { ...ring, ...more }).parts).includes('No other code names');
   assert.equal(hasNote({}), true);
   assert.equal(hasNote({ 'rel/env.sh.eex': 'bin/app eval "App.Ring.owner(1)"' }), false);
   assert.equal(hasNote({ 'mix.exs': mix('{:libcluster, "~> 3.3"}', ', package: []') }), false);
 });
 
-test('`:syn` groups have no holder', () => {
+test('`:syn` groups carry no split-brain risk, but `:syn` registrations do', () => {
   assert.doesNotMatch(said('[]', web('def f, do: :syn.join(:rooms, 1, self())')), /Moderate|One process is stopped/);
   assert.match(said('[]', web('def f, do: :syn.register(:rooms, 1, self())')), /Moderate/);
 });
 
-test('discovery that starts only in development does not run in production', () => {
+test('discovery that starts only in development is reported as not running', () => {
   assert.match(
     said('if(Mix.env() == :dev, do: [{Cluster.Supervisor, [[]]}], else: [])'),
     /No running discovery.*only in development or tests/s,
   );
 });
 
-test('the flags of the remote shell are not those of the node', () => {
+test('flags in remote.vm.args are not attributed to the node', () => {
   assert.match(said('[]', { 'rel/remote.vm.args.eex': '-hidden\n' }), /by default a full mesh/);
   assert.match(said('[]', { 'rel/vm.args.eex': '-hidden\n' }), /turns automatic meshing off/);
 });
@@ -143,7 +144,7 @@ const locked = (dependency: string, ...entries: string[]): Files => ({
   'mix.lock': `%{\n${entries.join('')}${hex('horde', 'delta_crdt')}${hex('delta_crdt')}}\n`,
 });
 
-test('a library behind a dependency is named first, and leaves the risk unknown', () => {
+test('a transitive cluster library is mentioned first, and makes the risk unknown', () => {
   const repo = { 'lib/repo.ex': module('App.Repo', 'use Ecto.Repo, adapter: Ecto.Adapters.Postgres') };
   const text = said('[App.Repo]', { ...repo, ...locked('{:acme, "~> 1.0"}', hex('acme', 'inner'), hex('inner', 'horde')) });
   assert.match(text, /model\n\nUnknown for `horde` \(through `acme`\)\. Otherwise strong/);
@@ -151,14 +152,14 @@ test('a library behind a dependency is named first, and leaves the risk unknown'
   assert.doesNotMatch(text, /delta_crdt/);
 });
 
-test('optional, test-only and leftover libraries are not behind a dependency', () => {
+test('optional, test-only and leftover lock entries do not count as transitive libraries', () => {
   const wrappers = (files: Files) => review('[]', files).scope.wrappers;
   assert.deepEqual(wrappers(locked('{:acme, "~> 1.0"}', hex('acme', 'horde', true))), []);
   assert.deepEqual(wrappers(locked('{:acme, "~> 1.0", only: :test}', hex('acme', 'horde'))), []);
   assert.deepEqual(wrappers(locked('{:acme, "~> 1.0"}', hex('acme'))), []);
 });
 
-test('a locked library that nothing asks for may come from a Git dependency', () => {
+test('a locked library that nothing requires is noted as possibly coming from a Git dependency', () => {
   const files = locked('{:acme, github: "a/acme"}', '  "acme": {:git, "https://example.com/acme.git", "aa", []},\n');
   assert.match(
     said('[]', files),
@@ -166,11 +167,11 @@ test('a locked library that nothing asks for may come from a Git dependency', ()
   );
 });
 
-test('a wrapping dependency may use a registry that the project starts', () => {
+test('a started registry counts as used if a dependency wraps its library', () => {
   assert.deepEqual(unused(`[${registry}]`, locked('{:acme, "~> 1.0"}', hex('acme', 'horde'))), ['used']);
 });
 
-test('discovery that is configured and never started is not called unknown', () => {
+test('discovery that is configured but never started is shown as "not started"', () => {
   const config = { 'config/config.exs': 'import Config\nconfig :libcluster, topologies: [lan: [strategy: Cluster.Strategy.Gossip]]\n' };
   assert.match(said('[]', config), /\| Discovery \| `libcluster`, not started \| No code that starts/);
 });
@@ -194,14 +195,14 @@ test('Horde without members merges nothing after a partition', () => {
   assert.deepEqual(after('[{Horde.Registry, name: App.Names, keys: :unique}]', named), alone);
 });
 
-test('a client library of which only the parser is used has no data behind it', () => {
+test("Redis is not listed as a service if only Redix's parser is used", () => {
   const services = (body: string) =>
     review('[]', { 'mix.exs': mix('{:redix, "~> 1.1"}'), ...web(body) }).scope.services.map(({ name }) => name);
   assert.deepEqual(services('def f(b), do: Redix.Protocol.parse(b)'), []);
   assert.deepEqual(services('def f(b), do: Redix.command(:r, Redix.Protocol.parse(b))'), ['redix']);
 });
 
-test('a Repo that nothing starts has no row', () => {
+test('a Repo that is never started has no row in the partition table', () => {
   const repo = { 'lib/repo.ex': module('App.Repo', 'use Ecto.Repo, adapter: Ecto.Adapters.Postgres') };
   const rows = (children: string) => documentOf(review(children, repo)).cut.rows.length;
   assert.deepEqual([rows('[App.Repo]'), rows('[\n# App.Repo\n]')], [1, 0]);
@@ -237,7 +238,7 @@ test('a deployed package is an application for both the rules and the review', (
   assert.deepEqual(evidence(', releases: [app: []]'), ['none', 'none']);
 });
 
-test('Raft members with host names beside discovery by address are an action', () => {
+test('Raft members named by host combined with discovery by IP address give a review action', () => {
   const dnsPoll = 'Cluster.Strategy.DNSPoll, config: [query: "app.internal", node_basename: "app"]';
   const configured = 'Enum.map(Application.fetch_env!(:app, __MODULE__)[:nodes], &{:kv, &1})';
   const actionAt = (settings: string, strategy = dnsPoll, servers = configured) =>

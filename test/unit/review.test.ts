@@ -31,7 +31,7 @@ const itemsOf = (files: Readonly<Record<string, string>>, kind: string): readonl
     .parts.filter((part) => part.kind === kind)
     .flatMap(({ items }) => items.map(({ name }) => name));
 
-test('a rule belongs to one kind of part at most', () => {
+test('a rule belongs to at most one kind of review component', () => {
   for (const { id } of rules) {
     const kinds = partKinds.filter((kind) => kind.rules?.test(id)).map((kind) => kind.id);
     assert.ok(kinds.length <= 1, `${id}: ${kinds}`);
@@ -46,7 +46,7 @@ test('every rule that counts as a cause of split-brain exists', () => {
   );
 });
 
-test('names are told apart by what they mean, not by how they are written', () => {
+test('ETS tables are listed by their resolved name, not by their source expression', () => {
   const module = (name: string) => `defmodule ${name} do\n  @table :rows\n  def start, do: :ets.new(@table, [:named_table])\nend\n`;
   const files = {
     'mix.exs': mix('{:libcluster, "~> 3.3"}'),
@@ -58,19 +58,19 @@ test('names are told apart by what they mean, not by how they are written', () =
   assert.deepEqual(itemsOf(files, 'ets'), ['`:rows`', '`:columns`', '`name` in `C`', '`D`']);
 });
 
-test('what is each node’s own is no part where there is one node', () => {
+test('node-local state is not a component in a single-node project', () => {
   const files = { 'mix.exs': mix(''), 'lib/a.ex': 'defmodule A do\n  def start, do: :ets.new(:rows, [:named_table])\nend\n' };
   assert.deepEqual(review(files).parts, []);
 });
 
-test('tests, tasks and scripts are no part of the cluster', () => {
+test('code in tests, Mix tasks and scripts is left out of the review', () => {
   const call = 'defmodule A do\n  def run(node), do: :erpc.call(node, fn -> :ok end)\nend\n';
   const at = (path: string) => itemsOf({ 'mix.exs': mix('{:libcluster, "~> 3.3"}'), [path]: call }, 'remote-call');
   assert.deepEqual(at('lib/a.ex'), ['`A`']);
   for (const path of ['test/a.exs', 'lib/mix/tasks/a.ex', 'priv/repo/a.exs', 'bench/a.exs']) assert.deepEqual(at(path), [], path);
 });
 
-test('Mnesia: what the code decides about a partition is what is told', () => {
+test('Mnesia: the partition description follows the table options and the inconsistency handler', () => {
   const table = (options: string) => `defmodule Tables do\n  def create, do: :mnesia.create_table(:rows, ${options})\nend\n`;
   const partOf = (options: string, more: Readonly<Record<string, string>> = {}) =>
     review({ 'mix.exs': mix(''), 'lib/tables.ex': table(options), ...more }).parts.find(({ kind }) => kind.startsWith('mnesia'));
@@ -91,13 +91,13 @@ test('Mnesia: what the code decides about a partition is what is told', () => {
   assert.equal(partOf('[]', copying(':rows'))?.kind, 'mnesia');
 });
 
-test('a lock on this node alone is none of the cluster', () => {
+test('a :global lock restricted to the local node is not listed', () => {
   const locks =
     'defmodule Locks do\n  def one, do: :global.trans({:a, self()}, fn -> :ok end, [node()])\n  def all, do: :global.trans({:b, self()}, fn -> :ok end)\nend\n';
   assert.deepEqual(itemsOf({ 'mix.exs': mix(''), 'lib/locks.ex': locks }, 'global-lock'), ['`{:b, self()}`']);
 });
 
-test('a resolver of `:syn` is told, as the library leaves all to it', () => {
+test('a custom `:syn` conflict resolver replaces the default description of healing', () => {
   const files = {
     'mix.exs': mix('{:syn, "~> 3.3"}'),
     'lib/scopes.ex': 'defmodule Scopes do\n  def add, do: :syn.add_node_to_scopes([:rooms])\nend\n',
@@ -110,7 +110,7 @@ test('a resolver of `:syn` is told, as the library leaves all to it', () => {
   assert.match(heal({ 'lib/handler.ex': handler }), /`Handler\.resolve_registry_conflict\/4` chooses the process that keeps the name/);
 });
 
-test('sizes: a majority, what may be lost, and the split that is nearest to halves', () => {
+test('sizes: the majority, tolerated failures and most even split follow from the replica count', () => {
   const sizeOf = (replicas: number) =>
     review({
       'mix.exs': mix('{:libcluster, "~> 3.3"}'),
@@ -130,7 +130,7 @@ test('sizes: a majority, what may be lost, and the split that is nearest to halv
   ]);
 });
 
-test('broken and half-typed projects are reviewed as far as they go', () => {
+test('truncated source files still give a review and a diagram', () => {
   const whole = `defmodule A do\n  use GenServer\n  def start_link(_), do: GenServer.start_link(__MODULE__, [], name: {:global, __MODULE__})\n  def call(n), do: :rpc.call(n, A, :b, [])\nend\n`;
   for (let length = 0; length <= whole.length; length += 7) {
     const made = review({ 'mix.exs': mix('{:libcluster, "~> 3.3"}').slice(0, 40 + length), 'lib/a.ex': whole.slice(0, length) });
@@ -139,13 +139,13 @@ test('broken and half-typed projects are reviewed as far as they go', () => {
   }
 });
 
-test('places are those of the text', () => {
+test('review line numbers are correct with CRLF and multi-byte characters', () => {
   const text = '# é 👩‍👩‍👧‍👦\r\ndefmodule A do\r\n  def call(n), do: :rpc.call(n, A, :b, [], 100)\r\nend\r\n';
   const [place] = review({ 'mix.exs': mix(''), 'lib/a.ex': text }).parts.flatMap(({ items }) => items.flatMap(({ places }) => places));
   assert.deepEqual(place, { path: 'lib/a.ex', line: lineAt(lineStarts(text), text.indexOf(':rpc')) + 1 });
 });
 
-test('an autoscaler gives a range and no quorum, and its upper limit decides about the mesh', () => {
+test('an autoscaler gives a size range without a quorum, and its maximum determines the full-mesh advice', () => {
   const said = (most: number) =>
     reviewMarkdown(
       documentOf(
@@ -197,7 +197,7 @@ test('a topology in a configuration module for development is not shown for prod
   assert.doesNotMatch(said, /LocalEpmd(?!`, not in production)/);
 });
 
-test('a Compose file that is the only deployment may not be production', () => {
+test('the review warns that a sole Compose file may not be the production deployment', () => {
   const Dockerfile = 'FROM elixir:1.18\nCOPY . .\nRUN mix release\nCMD ["/app/bin/app", "start"]\n';
   const compose = { Dockerfile, 'docker-compose.yml': 'services:\n  app:\n    build: .\n    deploy:\n      replicas: 2\n' };
   assert.match(textOf(compose), /Docker Compose.*production may be deployed otherwise/);
@@ -211,7 +211,7 @@ test('a CRDT is said to merge only if its neighbours are set', () => {
   assert.doesNotMatch(said('  def join(peers), do: DeltaCrdt.set_neighbours(A, peers)\n'), /if something sets/);
 });
 
-test('advice needs a reason, and a component is one', () => {
+test('the review proposes a drill only if it found a component to test', () => {
   const actions = (body: string) =>
     review({ 'mix.exs': mix('{:libcluster, "~> 3.3"}'), 'lib/a.ex': `defmodule A do\n${body}\nend\n` }).actions.map(({ at, command }) => [
       at.line,
@@ -234,13 +234,13 @@ test('of two nodes, neither side has a majority', () => {
   assert.match(cut.rows[0]?.cells[0]?.text ?? '', /^Unavailable/);
 });
 
-test('the table of a terminal wraps its cells, and becomes a list where it is narrow', () => {
+test('a terminal table wraps its cells, and becomes a list when narrow', () => {
   const laidOut = (width: number) => columns(['Part', 'Side'], [['Locks\na.ex:1', 'Grants the very same lock']], width);
   assert.deepEqual(laidOut(42).slice(2), [`${'Locks'.padEnd(26)}Grants the very`, `${'a.ex:1'.padEnd(26)}same lock`, '']);
   assert.deepEqual(laidOut(36), ['Locks', 'a.ex:1', '  Side: Grants the very same lock', '']);
 });
 
-test('a component with an open finding gets no tick', () => {
+test('a component with an open finding is not marked as good', () => {
   const sound = review({
     'mix.exs': mix('{:delta_crdt, "~> 0.6"}, {:libcluster, "~> 3.0"}'),
     'lib/a.ex':
@@ -286,7 +286,7 @@ test('the first action explains the verdict, and an informational finding is nei
   assert.match(first('def f(n, s), do: :erpc.call(n, A, :request_vote, [s.term, s.leader])'), /own consensus code.* \| Test the consensus/);
 });
 
-test('a test for the presence of the topologies is no condition of discovery', () => {
+test('checking only that topologies are configured does not make discovery conditional', () => {
   const config = { 'config/config.exs': 'import Config\nconfig :libcluster, topologies: [lan: [strategy: Cluster.Strategy.Gossip]]\n' };
   const child = '[{Cluster.Supervisor, [all]}]';
   const stateOf = (code: string) =>
@@ -304,7 +304,7 @@ test('a test for the presence of the topologies is no condition of discovery', (
     assert.equal(stateOf(code), 'conditional', code);
 });
 
-test('a cookie that the code sets for its own node is known', () => {
+test('the cookie counts as known if the code sets it unconditionally for its own node', () => {
   const kindOf = (call: string) =>
     review(withBody(`def f(x), do: ${call}`)).deployments[0]?.rows.find(({ label }) => label === 'Cookie')?.kind;
   for (const call of [

@@ -1,6 +1,6 @@
 /**
- * A finding and its edits survive a refactoring, and correct code stays silent: the cases of all rules, rewritten. Each case gets one spelling of each kind,
- * in turn. `REWRITES=all` tries all spellings, and prints the cases that changed.
+ * Refactors the cases of all rules, and checks that findings and their edits survive and that correct code stays unreported. Each case gets
+ * one variant of each refactoring, in rotation. `REWRITES=all` tries all variants and prints the cases that changed.
  */
 import assert from 'node:assert/strict';
 import test from 'node:test';
@@ -21,7 +21,7 @@ import { offerContextOf, outcomeOfSuggestion } from '../support/suggestions';
 const extract = await createExtractor();
 const isThorough = process.env.REWRITES === 'all';
 
-/** The least share of the findings that must be left. */
+/** The minimum fraction of findings that must survive each refactoring. */
 const wanted: Record<keyof typeof rewrites, number> = {
   'the call in a private function': 0.95,
   'the call in a function of another module': 0.93,
@@ -31,7 +31,7 @@ const wanted: Record<keyof typeof rewrites, number> = {
   'an unrelated query, log line or variable': 0.99,
 };
 
-/** Of the cases with a fix, and of those with a template: the least share that must still have one. */
+/** The minimum fraction of cases that must keep their fix, and likewise their template. */
 const wantedEdits: Partial<Record<string, number>> = {
   'the call in a private function': 0.85,
   'the call in a function of another module': 0.55,
@@ -40,7 +40,7 @@ const wantedEdits: Partial<Record<string, number>> = {
 const editsOf = (findings: readonly Finding[]): readonly Suggestion[] =>
   findings.flatMap(({ fix, suggestions }) => [...(fix ? [{ ...fix, class: 'fix' as const }] : []), ...(suggestions?.() ?? [])]);
 
-/** As `netsplit check --strict` runs the rule: in a project, and behind the prefilter. */
+/** Returns a function that runs the rule as `netsplit check --strict` does: in a project, after the prefilter. */
 function checkerOf(rule: Rule) {
   const prefilter = createPrefilter([rule]);
   return (project: Record<string, string> | undefined, checked: Record<string, string>) => {
@@ -71,7 +71,7 @@ const cases = rules.flatMap((rule) => {
 });
 
 for (const [kind, spellings] of Object.entries<readonly Rewrite[]>(rewrites)) {
-  test(`findings survive ${kind}`, (t) => {
+  test(`findings survive a refactoring with ${kind}`, (t) => {
     const isRare = cases.filter(({ targets }) => targets.some((target) => spellings[0]?.(target))).length < 100;
     const floor = wantedEdits[kind];
     const classes = floor === undefined ? [] : ['fix', 'template'];

@@ -1,4 +1,4 @@
-/** `repo-check-then-update` is silent after a conditional update only if that stops the second request. */
+/** A conditional update (a claim) suppresses `repo-check-then-update` only if it really stops a second request. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { createExtractor } from '../../core/elixir/extract';
@@ -41,7 +41,7 @@ const safe = [
     {1, _} = Repo.update_all(query, set: [state: "refunding"])\n${pay}`),
 ];
 
-test('a step that follows a successful claim is not reported', () => {
+test('a side effect that follows a successful claim is not reported', () => {
   for (const text of safe) assert.equal(countIn(text), 0, text);
 });
 
@@ -65,7 +65,7 @@ const faults = {
 } as const;
 
 for (const [name, [right, wrong]] of Object.entries(faults)) {
-  test(`it is reported where ${name}`, () => {
+  test(`repo-check-then-update is reported despite a claim if ${name}`, () => {
     const texts = safe.filter((text) => text.includes(right)).map((text) => text.replace(right, wrong));
     assert.ok(texts.length > 0);
     for (const text of texts) assert.equal(countIn(text), 1, text);

@@ -14,7 +14,7 @@ function severitiesOf(...functions: readonly string[]): readonly string[] {
   return updates.map(({ severity }) => severity);
 }
 
-/** Updates that requests run, and so many processes at once. */
+/** Returns a function that updates a Mnesia row. Its `conn` parameter marks it as a request handler, so it runs concurrently. */
 const mnesia = (name: string, change: string): string => `
   def ${name}(conn, id, value) do
     case :mnesia.dirty_read(:accounts, id) do
@@ -23,22 +23,22 @@ const mnesia = (name: string, change: string): string => `
     end
   end`;
 
-test('one update of a Mnesia table that sets a column and copies the rest undoes little', () => {
+test('a sole Mnesia update that sets one column and copies the rest is info', () => {
   assert.deepEqual(severitiesOf(mnesia('rename', 'put_elem(row, 2, value)')), ['info']);
 });
 
-test('two updates of a Mnesia table that set different columns undo each other', () => {
+test('two Mnesia updates that set different columns are both warnings', () => {
   assert.deepEqual(severitiesOf(mnesia('rename', 'put_elem(row, 2, value)'), mnesia('move', 'put_elem(row, 3, value)')), [
     'warning',
     'warning',
   ]);
 });
 
-test('of two updates of a Mnesia table the one that sets all that the other does undoes nothing', () => {
+test('a Mnesia update that sets every column that the other update sets is only info', () => {
   const both = 'row |> put_elem(2, value) |> put_elem(3, value)';
   assert.deepEqual(severitiesOf(mnesia('rename', 'put_elem(row, 2, value)'), mnesia('replace', both)), ['warning', 'info']);
 });
 
-test('a column of a Mnesia row that is computed from the row is lost', () => {
+test('a Mnesia update that computes a column from the old row is a warning', () => {
   assert.deepEqual(severitiesOf(mnesia('add', 'put_elem(row, 2, elem(row, 2) + value)')), ['warning']);
 });

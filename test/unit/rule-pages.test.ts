@@ -21,18 +21,18 @@ function codeBlocksOf(markdown: string): readonly { label: string; code: string;
   }));
 }
 
-test('at most 80 words come before the first code, not counting headings and its label', () => {
+test('a rule page has at most 80 words before its first code block, excluding headings and the label', () => {
   assertEveryRule((rule) => {
     const [opening = ''] = explain(rule).split(/^.+\n\n```/m);
     return opening.replace(/^#.*/gm, '').trim().split(/\s+/).length <= 80;
   });
 });
 
-test('the reason is one complete paragraph', () => {
+test("a rule page's reason is one complete paragraph", () => {
   assertEveryRule((rule) => pageOf(rule).reason.endsWith('.') && !pageOf(rule).reason.includes('\n\n'));
 });
 
-test('the wrong code comes first, and the right code begins by line 36', () => {
+test('a rule page shows the wrong code first, and the right code by line 36', () => {
   assertEveryRule((rule) => {
     const [wrong, right] = codeBlocksOf(explain(rule));
     if (!wrong || !right) return false;

@@ -1,4 +1,7 @@
-/** The examples on each rule's page and its cases in test/rules. `npm run cases -- RULE` runs those of one rule, with all half-typed texts. */
+/**
+ * Runs the examples on each rule's page and its cases in test/rules.
+ * `npm run cases -- RULE` runs one rule, with every half-typed variant instead of a sample.
+ */
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { createExtractor } from '../../core/elixir/extract';
@@ -17,7 +20,7 @@ for (const rule of rules) {
   });
 }
 
-test('the page of each finding of a race or a drill has a rationale, and wrong and right code that parses', () => {
+test("each race or drill rule's page has a rationale, and wrong and right code that parses", () => {
   for (const rule of labRules) {
     const cases = casesOf(rule);
     assert.ok(pageOf(rule).rationale !== '' && cases.some(({ bad }) => bad) && cases.some(({ good }) => good), `docs/rules/${rule.id}.md`);

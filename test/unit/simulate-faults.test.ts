@@ -1,4 +1,4 @@
-/** Clock drift, one-way cuts and frozen nodes. */
+/** Tests the simulator's clock drift, one-way cuts and frozen nodes. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { createClock } from '../../design/simulate/clock';
@@ -14,7 +14,7 @@ import { ways } from '../../design/simulate/ways';
 const verdictOf = (scenario: Scenario) => judge(scenario, simulate(scenario));
 const withoutDrift = (scenario: Scenario): Scenario => ({ ...scenario, steps: scenario.steps.filter((step) => step.do !== 'drift') });
 
-test('Drift changes both clocks, and timers that are already running', () => {
+test('Drift affects the monotonic clock, the wall clock and running timers', () => {
   let now = 0;
   const agenda: [number, () => void][] = [];
   const fired: number[] = [];
@@ -102,7 +102,7 @@ test('A frozen Raft leader is replaced, answers nobody, and follows when it resu
   assert.deepEqual([first?.active, first?.data], [false, { b: '1' }]);
 });
 
-/** One-way cuts and drift at random, with the instants at which clients ask. Everything heals at 8 s. */
+/** Returns random one-way cuts and clock drift, and the times and nodes of client requests. All cuts heal by 8 s. */
 function randomFaults(seed: number, database: boolean, rates: readonly [number, number]) {
   const next = randomFrom(seed);
   const between = (low: number, high: number) => low + Math.floor(next() * (high - low + 1));
@@ -156,7 +156,7 @@ for (const [way, kind] of [
   });
 }
 
-test('The same schedules break the ways that are not safe', () => {
+test('The random fault schedules break each unsafe design', () => {
   for (const way of ['leader-by-visibility', 'lease-by-wall-clock', 'wall-clock-timestamps', 'raft-local-reads', 'get-and-put-counter'])
     assert.ok(
       seeds.some((seed) => verdictOf(randomScenario(way, ways[way]!.kinds[0]!, seed)).state === 'broken'),

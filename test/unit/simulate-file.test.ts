@@ -1,4 +1,4 @@
-/** Scenario files and presets. */
+/** Tests the simulator's scenario files and presets. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { type FileStep, fromFile, type ScenarioFile, toFile } from '../../design/simulate/file/format';
@@ -64,7 +64,7 @@ const heal: FileStep = { at: 5000, do: 'heal' };
 const write = (at: number, node: string, key = 'x'): FileStep => ({ at, do: 'write', node, key, value: 'same' });
 const fates = (file: ScenarioFile) => report(file).operations.map(({ fate, value }) => fate ?? value);
 
-test('The fate of a write does not depend on its value', () => {
+test('Writes of equal values are still classified separately as kept, lost or absent', () => {
   assert.deepEqual(
     fates({ protocol: 'naive-election', nodes: 2, steps: [write(500, 'n1'), split, write(4000, 'n1'), write(4000, 'n2'), heal] }),
     ['kept', 'kept', 'lost'],
@@ -98,7 +98,7 @@ test('Concurrent increments are merged, an add wins over a concurrent remove, an
   );
 });
 
-test('A node in no group of a split is alone', () => {
+test('A node left out of every group of a split is isolated', () => {
   const { availability } = report({ protocol: 'raft', nodes: 3, steps: [split, write(2000, 'n2')] }).verdicts;
   assert.deepEqual(
     availability.map(({ side, unknown }) => `${side} ${unknown}`),

@@ -8,7 +8,7 @@ import { nodeNames, type Step } from '../../design/simulate/types';
 
 type Raft = Protocol<RaftMessage, RaftDisk>;
 
-/** Follows a cluster by what its nodes know after each thing that they do, and notes each breach of Raft's safety (figure 3 of the paper). */
+/** Wraps the Raft protocol to check its safety properties (figure 3 of the Raft paper) after every event, and collects violations. */
 function watched(options: Options = {}, onDisk = (disk: RaftDisk): RaftDisk => disk) {
   const breaches = new Set<string>();
   const leaders = new Map<number, number>();
@@ -52,7 +52,7 @@ function watched(options: Options = {}, onDisk = (disk: RaftDisk): RaftDisk => d
   return { protocol, breaches };
 }
 
-/** Clients that write all the time, while links and nodes fail and clocks drift. */
+/** Returns a random schedule of client writes, link and node failures, and clock drift. */
 function schedule(seed: number) {
   const next = randomFrom(seed ^ 0x5bd1e995);
   const between = (low: number, high: number) => low + Math.floor(next() * (high - low + 1));
@@ -118,7 +118,7 @@ for (const [what, onDisk] of [
   ['forgets its term and its vote in a crash', (disk: RaftDisk) => ({ ...disk, term: 0, votedFor: undefined })],
   ['loses the last entry of its log in a crash', (disk: RaftDisk) => ({ ...disk, log: disk.log.slice(0, -1) })],
 ] as const) {
-  test(`The same schedules find a Raft that ${what}`, () => {
+  test(`The random schedules catch a faulty Raft that ${what}`, () => {
     const found = Array.from({ length: 1000 }, (_, seed) => seed + 1).find((seed) => {
       const { protocol, breaches } = watched({}, onDisk);
       run(protocol, schedule(seed));
@@ -128,7 +128,7 @@ for (const [what, onDisk] of [
   });
 }
 
-/** Who leads in the end, after a follower was cut off and came back. */
+/** Returns the final leader's role and term after a follower was isolated and then rejoined. */
 function leaderAfterIsolation(seed: number, writes: boolean): string | undefined {
   const away = (node: string, from: number, to: number): readonly Step[] => [
     { at: from, do: 'split', groups: [nodeNames(5).filter((name) => name !== node), [node]] },
@@ -140,7 +140,7 @@ function leaderAfterIsolation(seed: number, writes: boolean): string | undefined
     seed,
     until: 20_000,
     ...(writes && { network: { latency: [1, 10] } }),
-    // First the leader, so that any other node leads.
+    // Isolate the initial leader n1 first, so that it is a follower during its second isolation.
     steps: [...away('n1', 1000, 4000), ...away('n1', 8000, 14_000), ...(writes ? [write] : [])],
   });
   return frames.at(-1)?.nodes.find(({ active }) => active)?.role;

@@ -14,7 +14,7 @@ import type { NodeName, Scenario, Step, Trace } from '../../design/simulate/type
 import { judge, simulate } from '../../design/simulate/verdict';
 import { ways } from '../../design/simulate/ways';
 
-/** Every way, and every kind. */
+/** One scenario for each simulated design (`way`), and one for each kind. */
 const all: readonly Scenario[] = [
   ...Object.entries(ways).map(
     ([
@@ -34,7 +34,7 @@ function verdictOf(way: string, kind: string): string {
   return `${headlineOf(verdict)} ${verdict.text}`;
 }
 
-/** What clients were told, in order. */
+/** Returns the outcome of each client request, in order. */
 function answers({ operations }: Trace): readonly string[] {
   return operations.map(({ outcome, reason }) => (reason === undefined ? outcome : `${outcome}: ${reason}`));
 }
@@ -43,13 +43,13 @@ function events(trace: Trace): string {
   return trace.frames.flatMap((frame) => frame.events.map((event) => `${frame.at} ${event}`)).join('\n');
 }
 
-/** Who leads, or runs something, at an instant. */
+/** Returns the nodes that are leader or run the singleton at time `at`. */
 function active({ frames }: Trace, at: number): readonly NodeName[] {
   const frame = frames.filter((one) => one.at <= at).at(-1);
   return (frame?.nodes ?? []).filter((node) => node.active).map(({ name }) => name);
 }
 
-test('A pass says what held', () => {
+test('A passing verdict describes the guarantee that held', () => {
   const inventory = 'Safe: Nothing is sold twice. Only Ann (n1, 0.6 s) bought the last hat. Only Bob (n5, 4.5 s) bought the last socks.';
   assert.equal(verdictOf('ra', 'inventory'), inventory);
   assert.equal(verdictOf('postgres', 'inventory'), inventory);
@@ -89,7 +89,7 @@ test('A failure says what happened, on which nodes and when', () => {
   );
 });
 
-test('Every verdict of every way and kind has facts of its run, and no failure is headed by the guarantee', () => {
+test('Every verdict names nodes from its run, and uses the guarantee as its summary only if it was kept', () => {
   for (const [way, { kinds: ids }] of Object.entries(ways)) {
     for (const scenario of ids.map((kind) => tell(way, kind))) {
       const { state, summary, guarantee, text } = judge(scenario, simulate(scenario));
@@ -109,7 +109,7 @@ test('A design is simulated with its chosen option and its number of nodes', () 
   assert.deepEqual([large?.way, large?.nodes], ['postgres', 9]);
 });
 
-test('On the side without a majority Raft serves nobody, a CRDT everybody', () => {
+test('On the minority side, Raft serves no client and a CRDT serves all', () => {
   const serviceOf = (way: string) => {
     const scenario = scenarioNamed(way) as Scenario;
     return judge(scenario, simulate(scenario)).service;
@@ -129,7 +129,7 @@ test('A decision without a simulation has no scenario', () => {
     assert.equal(scenarioFor(option, kind), undefined, `${option} ${kind}`);
 });
 
-test('What a rule warns of breaks a guarantee, or stops everybody', () => {
+test("Each rule's preset breaks a guarantee or leaves all clients unserved", () => {
   const simulatedRules = Object.keys(rulePresets);
   assert.deepEqual(
     simulatedRules.filter((id) => !rules.some((rule) => rule.id === id)),
@@ -143,7 +143,7 @@ test('What a rule warns of breaks a guarantee, or stops everybody', () => {
   }
 });
 
-test('Every scenario runs the same each time, ends with a verdict, and comes back from JSON', () => {
+test('Every scenario is deterministic, reaches a verdict and round-trips through JSON', () => {
   for (const scenario of all) {
     const trace = simulate(scenario);
     assert.deepEqual(simulate(scenario), trace);
@@ -152,7 +152,7 @@ test('Every scenario runs the same each time, ends with a verdict, and comes bac
   }
 });
 
-test('What is no scenario is none', () => {
+test('readScenario rejects malformed input', () => {
   const cart = tell('delta-crdt', 'cart');
   const wrong: readonly unknown[] = [
     undefined,
@@ -177,13 +177,13 @@ test('What is no scenario is none', () => {
   for (const input of wrong) assert.equal(readScenario(input), undefined, JSON.stringify(input));
 });
 
-test('Nobody knows whether copies will agree while the network is cut', () => {
+test('The verdict on convergence stays open if the cut never heals', () => {
   const { steps, ...cart } = tell('delta-crdt', 'cart');
   const scenario = { ...cart, steps: steps.filter((step) => step.do !== 'heal') };
   assert.equal(judge(scenario, simulate(scenario)).state, 'open');
 });
 
-test('The drawings are complete for every scenario and frame, and texts cannot break out of them', () => {
+test('The SVG of every scenario and frame has no invalid values, and escapes text', () => {
   for (const scenario of all) {
     const trace = simulate(scenario);
     for (const drawing of [timelineSvg(scenario, trace, 1000), ...trace.frames.map((frame) => clusterSvg(scenario, frame))])
@@ -197,7 +197,7 @@ test('The drawings are complete for every scenario and frame, and texts cannot b
     assert.doesNotMatch(drawing, /<script>/);
 });
 
-// What the libraries do
+// The tests below check that the simulator models the behaviour of real libraries.
 
 function played(way: string, kind: string, nodes: number, steps: readonly (Step | readonly [at: number, node: NodeName])[]): Trace {
   let scenario: Scenario = { way, kind, nodes, steps: [] };
@@ -210,7 +210,7 @@ function played(way: string, kind: string, nodes: number, steps: readonly (Step 
 
 const lastData = ({ frames }: Trace) => frames.at(-1)?.nodes.map(({ data }) => data);
 
-test('delta_crdt: with neighbours set one way the first node hears of nothing', () => {
+test('delta_crdt: with one-way neighbours, the first node receives no updates', () => {
   const trace = played('one-way-neighbours', 'cart', 2, [
     [100, 'n1'],
     [100, 'n2'],
@@ -232,7 +232,7 @@ test(':global: at the heal the process on the node that sorts last is killed; sy
   assert.match(events(played('syn', 'entity', 3, steps)), /n1 kills its process: n3 has room 5 too/);
 });
 
-test('Distributed Erlang: after the cut of one link, others give up a node that they still reach', () => {
+test('Distributed Erlang: after one link is cut, other nodes disconnect from a node that they can still reach', () => {
   const trace = played('global', 'entity', 4, [{ at: 1000, do: 'cut', link: ['n1', 'n2'] }]);
   assert.match(events(trace), /n[34] disconnects n[12] too, which n[12] has lost/);
 });
@@ -285,14 +285,14 @@ test('A node that crashed holds no role any more', () => {
   assert.deepEqual([answers(trace), trace.clashes], [['yes', 'yes', 'no: n2 has it'], []]);
 });
 
-test('Each kind has words for as many requests as somebody may click', () => {
+test('Each kind has a valid text for each of 20 successive requests', () => {
   for (const [id, { ask }] of Object.entries(kinds)) {
     const texts = Array.from({ length: 20 }, (_, before) => ask(before, 'n1').text);
     assert.doesNotMatch(texts.join(), /undefined|NaN/, id);
   }
 });
 
-test('What suits a component keeps its guarantee in a partition', () => {
+test('Every simulated option that scores 6 or more for a kind keeps its guarantee in a partition', () => {
   for (const [kind, { fits }] of Object.entries(decidedKinds as Readonly<Record<string, DecidedKind>>)) {
     for (const [option, [score, why]] of Object.entries(fits)) {
       const scenario = score >= 6 ? scenarioFor(option, kind) : undefined;

@@ -12,7 +12,7 @@ const config = '/src/shop/config/runtime.exs';
 const inModule = 'defmodule A do\n  def f(x), do: x\n  def g do\n    fn -> "do" end\n  end\n\n  ';
 const inFunction = `${inModule}def h(x) do\n    `;
 
-test('VS Code gets no prefix that it could match by itself', () => {
+test('the snippets file has no prefixes, so VS Code does not offer the snippets by itself', () => {
   const entries = Object.values<object>(JSON.parse(readFileSync('snippets/elixir.code-snippets', 'utf8')));
   assert.deepEqual(
     entries.filter((entry) => 'prefix' in entry),
@@ -20,7 +20,7 @@ test('VS Code gets no prefix that it could match by itself', () => {
   );
 });
 
-test('each released prefix is offered once after every key from its first hyphen on, also in an untitled file', () => {
+test('each released prefix is offered exactly once at every keystroke from its first hyphen, and works in an untitled file', () => {
   const released = new Set(releases.flatMap((release) => contractOf(release).names['snippet prefixes']?.split(' ') ?? []));
   assert.ok(released.size >= 222);
   for (const prefix of released) {
@@ -43,7 +43,7 @@ test('no snippet is offered at the end of any word or line of the examples and t
   }
 });
 
-test('ra and libcluster list their families outside functions only', () => {
+test('typing `ra` or `libcluster` lists its snippets only outside functions', () => {
   for (const before of ['', '\uFEFF', inModule, inModule.replaceAll('\n', '\r\n')])
     assert.ok(offered(`${before}ra`).includes('ra-machine'));
   assert.ok(offered('ra').every((prefix) => prefix.startsWith('ra-')));
@@ -60,7 +60,7 @@ test('ra and libcluster list their families outside functions only', () => {
   for (const word of ['r', 'rat', 'raft', 'lib', 'oban', 'end', ':ra']) assert.deepEqual(offered(word), [], word);
 });
 
-test('the first entry fits the place: a module in an empty file, a function in a module', () => {
+test('the first snippet offered fits the context: a module in an empty file, a function in a module', () => {
   assert.equal(offered('ra-')[0], 'ra-cluster');
   assert.deepEqual(offered(`${inModule}ra-c`), ['ra-command', 'ra-cluster']);
 });

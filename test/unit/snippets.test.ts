@@ -28,7 +28,7 @@ function findingsIn(files: readonly { path: string; text: string }[]): readonly 
   });
 }
 
-test('every prefix that was released is still there', () => {
+test('every released snippet prefix still exists', () => {
   const prefixes = new Set(snippets.map(({ prefix }) => prefix));
   const released = readFileSync('test/fixtures/snippet-prefixes.txt', 'utf8').trim().split('\n');
   assert.deepEqual(
@@ -37,10 +37,10 @@ test('every prefix that was released is still there', () => {
   );
 });
 
-test('a template is inserted to the letter, unless snippets/source replaces it', () => {
+test('a snippet expands to its template verbatim, unless snippets/source overrides it', () => {
   const replaced = ['hash-ring/keeper.ex', 'horde/worker.ex', 'ra/config.exs', 'ra/machine.ex'];
   const files = readdirSync('design/code', { recursive: true, encoding: 'utf8' }).map((file) => file.replaceAll('\\', '/'));
-  // Tests get their helper inline; test/elixir compiles them.
+  // Skip test and drill templates: test snippets inline their helper, and test/elixir compiles them.
   for (const file of files.filter((one) => /\.exs?$/.test(one) && !/(?:test|drill)\.exs$/.test(one) && !replaced.includes(one))) {
     const text = readFileSync(`design/code/${file}`, 'utf8').replace(/^import Config\n\n/, '');
     const [, module = 'Thing'] = /^defmodule (\S+) do$/m.exec(text) ?? [];
@@ -57,7 +57,7 @@ test('a template is inserted to the letter, unless snippets/source replaces it',
   }
 });
 
-test('the completion list describes each snippet', () => {
+test('every snippet has a short informative title and a valid description', () => {
   const words = (text: string): readonly string[] => text.toLowerCase().match(/[a-z0-9]+/g) ?? [];
   for (const { prefix, title, description } of snippets) {
     assert.match(title, /^[A-Z].{10,42}[^.]$/, `${prefix} needs a short title`);
@@ -77,7 +77,7 @@ test('every sample name is a tab stop, and every snippet has one final cursor po
   }
 });
 
-test('a name that is typed once changes everywhere', () => {
+test('a name typed into a tab stop is replaced throughout the snippet', () => {
   const text = expand(snippet('ra-cluster'), 'lib/shop/orders.ex', { my_app: 'shop', my_cluster: 'orders', get: 'lookup' });
   assert.doesNotMatch(text, /my_|MyApp|def get|:get/);
   assert.match(text, /^defmodule Shop\.Orders\.Machine do$/m);
@@ -118,7 +118,7 @@ test('there is a snippet for every strategy of libcluster, with the keys that it
   }
 });
 
-test('a module is named after its file', () => {
+test("a snippet's module is named after its file", () => {
   const nameIn = (file: string) => /^defmodule (.*) do$/m.exec(expand(snippet('ra-store'), file))?.[1];
   assert.equal(nameIn('lib/my_app/inventory/machine.ex'), 'MyApp.Inventory.Machine');
   assert.equal(nameIn('lib\\my_app\\stock_level.ex'), 'MyApp.StockLevel');
@@ -136,7 +136,7 @@ test('a migration is named after its file, without the timestamp', () => {
   assert.equal(nameIn('apps\\shop\\priv\\repo\\migrations\\20300101120000_add_v2_jobs.exs'), 'Shop.Repo.Migrations.AddV2Jobs');
 });
 
-test('the application is named after the path of the file', () => {
+test("a snippet's application name is derived from the file path", () => {
   for (const [path, app, module] of [
     ['/src/backend/lib/book_shop/orders/raft.ex', 'book_shop', 'BookShop'],
     ['/src/backend/lib/shop_web/live/raft.ex', 'shop', 'Shop'],
@@ -158,7 +158,7 @@ test('the application is named after the path of the file', () => {
   }
 });
 
-test('no template or snippet waits in PostgreSQL for a session lock, or beyond the default timeout for any other', () => {
+test('no snippet blocks on a session advisory lock, or overrides the timeout of a transaction lock', () => {
   for (const { prefix, body } of snippets) {
     const source = body.join('\n');
     assert.doesNotMatch(source, /pg_advisory_lock(?:_shared)?\(/, prefix);

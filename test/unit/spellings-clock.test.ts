@@ -1,4 +1,4 @@
-/** Ordinary spellings of "the wall clock decides a lease, a timeout or liveness". Each is reported, and its suggestion gives a twin that is not. */
+/** Common ways of using the wall clock for a lease, timeout or liveness check. Each is reported, and its suggestion clears the finding. */
 
 import assert from 'node:assert/strict';
 import test from 'node:test';
@@ -24,7 +24,7 @@ function findingsIn(text: string, others: readonly string[] = []) {
   return findings;
 }
 
-/** `«old¦new»` is what the suggestion changes. Without it, the twin is the same code with every reading monotonic. */
+/** Returns the buggy and the fixed code. `«old¦new»` marks the suggested change; without marks, every clock reading becomes monotonic. */
 function twinsOf(code: string): { bug: string; fixed: string } {
   const text = dedent(code);
   if (!text.includes('«'))
@@ -369,7 +369,7 @@ const spellings: readonly (readonly [title: string, severity: string, code: stri
 ];
 
 for (const [title, severity, code] of spellings) {
-  test(`wall clock: ${title}`, () => {
+  test(`wall clock: reported, and cleared by the suggestion, for ${title}`, () => {
     const { bug, fixed } = twinsOf(code);
     const findings = findingsIn(bug);
     assert.deepEqual(
@@ -399,7 +399,8 @@ const rightAsTheyAre: Readonly<Record<string, string>> = {
 };
 
 for (const [title, code] of Object.entries(rightAsTheyAre)) {
-  test(`the wall clock is needed: ${title}`, () => assert.deepEqual(findingsIn(`defmodule Peers do\n${code}\nend`), []));
+  test(`a necessary use of the wall clock is not reported: ${title}`, () =>
+    assert.deepEqual(findingsIn(`defmodule Peers do\n${code}\nend`), []));
 }
 
 const reader = 'def valid?(lease), do: System.os_time(:second) < lease.expiry';
@@ -417,7 +418,7 @@ const sharedLeases: Readonly<Record<string, readonly [code: string, ...others: s
 
 const grant = 'def grant(holder), do: %{holder: holder, expiry: System.os_time(:second) + 5}';
 const caller = (body: string) => `defmodule Job do\ndef run(peer), do: ${body}\nend`;
-/** The module itself keeps no store and sends nothing, so these stay warnings. */
+/** Leases that may reach other nodes. The module itself neither stores nor sends them, so they stay warnings. */
 const travellingLeases: typeof sharedLeases = {
   'a public struct': [`defstruct [:expiry]\ndef grant, do: %Lease{expiry: System.os_time(:second) + 5}\n${reader}`],
   'a struct of another module': [`def grant, do: %Term{expiry: System.os_time(:second) + 5}\n${reader}`],
@@ -439,7 +440,7 @@ const travellingLeases: typeof sharedLeases = {
 };
 
 for (const [title, [code, ...others]] of Object.entries({ ...sharedLeases, ...travellingLeases })) {
-  test(`a shared lease gets no monotonic time, and a margin only for its holder: ${title}`, () => {
+  test(`a shared lease gets no monotonic suggestion, and a skew margin only if this node holds it: ${title}`, () => {
     const text = `defmodule Lease do\n${code}\nend`;
     const findings = findingsIn(text, others);
     assert.deepEqual(

@@ -1,4 +1,4 @@
-/** Correct code that looks like a bug, in the ways that people write it, each beside the bug that it resembles. */
+/** Common correct code that resembles a bug, each paired with that bug as `«bug¦correct»`. */
 import { type Files, mixFile, moduleFile, testVariations } from '../support/variations';
 
 const repo = moduleFile('Depot.Repo', 'use Ecto.Repo, otp_app: :depot, adapter: Ecto.Adapters.Postgres');

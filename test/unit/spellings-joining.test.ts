@@ -1,4 +1,4 @@
-/** Code that keeps nodes from joining each other, in the ways that people write it, each with its correct twin. */
+/** Common code that keeps nodes from joining a cluster, each paired with its correction as `«bug¦correct»`. */
 import { type Files, mixFile, moduleFile, testVariations } from '../support/variations';
 
 const libcluster = mixFile('{:libcluster, "~> 3.5"}');

@@ -1,4 +1,4 @@
-/** Ordinary ways to write a lost update. Each is a warning with an edit, and its fixed twin is silent. */
+/** Common ways to write a lost update. Each must be a warning with an edit, and its corrected version must not be reported. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { sourceOf } from '../../core/analysis/sources/project-sources';
@@ -20,7 +20,7 @@ const server = `
 const updating = server.replace('def set', 'def update(key, fun), do: GenServer.call({:global, Kv}, {:update, key, fun})\n    def set');
 const nebulex = 'defmodule Shop.Cache do\n  use Nebulex.Cache, otp_app: :shop, adapter: Nebulex.Adapters.Partitioned\nend';
 
-/** `bad` and `fixed` are bodies of `run(key, amount)`; `offers` is in the first edit; `other` is another file of the project. */
+/** `bad` and `fixed` are bodies of `run(key, amount)`. The code must contain `offers` after the first edit. `other` is a second file. */
 const spellings: Record<string, { bad: string; fixed: string; offers: string; other?: string }> = {
   'get and put': {
     bad: 'value = Storage.get(key)\nStorage.put(key, value - amount)',
@@ -254,7 +254,7 @@ function findingsIn(text: string, other = '') {
 const isLostUpdate = ({ message }: { message: string }) => message.startsWith('Lost update');
 
 for (const [name, { bad, fixed, offers, other }] of Object.entries(spellings)) {
-  test(`a lost update: ${name}`, () => {
+  test(`a lost update is reported, and its edits clear it: ${name}`, () => {
     const text = moduleWith(bad);
     const before = findingsIn(text, other);
     const finding = before.find(isLostUpdate);
@@ -275,7 +275,7 @@ for (const [name, { bad, fixed, offers, other }] of Object.entries(spellings)) {
   });
 }
 
-test('a lost update through private helpers', () => {
+test('a lost update through private helpers is reported once, and its suggestion clears it', () => {
   const helpers = '\n\n  defp stock(id), do: Storage.get(id) || 0\n  defp keep(id, n), do: Storage.put(id, n)\nend\n';
   for (const body of ['keep(key, stock(key) - amount)', 'Storage.put(key, stock(key) - amount)', 'keep(key, Storage.get(key) - amount)']) {
     const text = moduleWith(body).replace(/\nend\n$/, helpers);
@@ -286,7 +286,7 @@ test('a lost update through private helpers', () => {
   }
 });
 
-test('a lost update through the client functions of an Agent, whatever their names', () => {
+test("a lost update through an Agent's client functions is reported, whatever their names", () => {
   const clients =
     '\n\n  def members(room), do: Agent.get(Rooms, &Map.get(&1, room, []))\n  defp keep(room, users), do: Agent.update(Rooms, &Map.put(&1, room, users))\nend\n';
   const withBody = (body: string) => moduleWith(body).replace(/\nend\n$/, clients);
@@ -298,7 +298,7 @@ test('a lost update through the client functions of an Agent, whatever their nam
   assert.deepEqual(findingsIn(withBody('keep(key, [1 | members(amount)])')), []);
 });
 
-test('a migration is offered no lock that only it would take', () => {
+test('a lost update in a migration gets no lock suggestion, since other writers would not take the lock', () => {
   const [finding] = findingsIn('defmodule Shop.Migration do\n  def run(key), do: Storage.put(key, Storage.get(key) + 1)\nend\n');
   assert.deepEqual(
     finding?.suggestions?.().map(({ title }) => /compare-and-set/.test(title)),
@@ -307,7 +307,7 @@ test('a migration is offered no lock that only it would take', () => {
 });
 
 for (const [name, { body, other }] of Object.entries(noStores)) {
-  test(`no lost update: ${name}`, () => assert.deepEqual(findingsIn(moduleWith(body), other).filter(isLostUpdate), []));
+  test(`no lost update is reported for ${name}`, () => assert.deepEqual(findingsIn(moduleWith(body), other).filter(isLostUpdate), []));
 }
 
 const bump = 'Store.put(key, Store.get(key) + amount)';
@@ -372,7 +372,7 @@ for (const [name, { body, other, are }] of Object.entries(verdicts)) {
   });
 }
 
-test('a lost update in test support is information', () => {
+test('a lost update in a test support module is info', () => {
   const found = findingsIn(moduleWith(bump).replace('Shop', 'Shop.TestSupport.Timer'));
   assert.deepEqual(
     found.map(({ severity }) => severity),
@@ -386,11 +386,11 @@ function offered(body: string, other?: string) {
   return finding.suggestions?.() ?? [];
 }
 
-test('a lost update on an external store without a cluster gets no lock, and no call of a function that is missing', () => {
+test('a lost update on an external store gets no suggestion without a cluster or an atomic function', () => {
   assert.deepEqual(offered(bump, redis), []);
 });
 
-test('the lock for a lost update has the whole key, and is withheld for an asynchronous write', () => {
+test('the suggested lock id includes the whole key, and no lock is suggested for an asynchronous write', () => {
   const lock = offered('Store.put(key, amount, Store.get(key, amount) + 1)').at(-1);
   assert.match(lock?.edits[0]?.newText ?? '', /\{\{Store, key, amount\}, self\(\)\}/);
   const later = server.replace(/def put.*/, 'def put(key, value), do: Task.start(fn -> GenServer.call(Kv, {:put, key, value}) end)');
@@ -411,7 +411,7 @@ test('a lost update in the steps of a with gets INCRBY', () => {
   }
 });
 
-test('a function that a loop calls gets no lock', () => {
+test('no lock is suggested for a function called in a loop', () => {
   const offersLock = (run: string): boolean => {
     const text = `defmodule Driver do
       def run(all), do: ${run}

@@ -1,4 +1,4 @@
-/** Elections and quorums in the ways that people write them: each bug is reported with an edit that clears it, and its fixed twin is silent. */
+/** Common election and quorum bugs. Each must be reported with an edit that clears it, and its corrected version must not be reported. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { createExtractor } from '../../core/elixir/extract';
@@ -26,7 +26,7 @@ function findingsIn(text: string) {
   return findings.filter(({ rule }) => /^(?:quorum|election|leader)-/.test(rule.id));
 }
 
-/** `«bug¦twin»` marks what differs between the two. */
+/** Wraps code marked `«bug¦correct»` in a module. `side` is `$1` for the bug, or `$2` for the correct version. */
 const moduleOf = (code: string, side: string) =>
   `defmodule Depot.Cluster do\n${dedent(code)
     .replace(/«([^¦]*)¦([^»]*)»/g, side)
@@ -329,7 +329,7 @@ const spellings = {
 
 for (const [id, cases] of Object.entries(spellings)) {
   for (const [what, code] of Object.entries(cases)) {
-    test(`${id}: ${what}`, () => {
+    test(`${id}: reported, and cleared by its edit, for ${what}`, () => {
       const text = moduleOf(code, '$1');
       const findings = findingsIn(text);
       assert.deepEqual(
@@ -344,7 +344,7 @@ for (const [id, cases] of Object.entries(spellings)) {
       assert.ok(results.length > 0 && results.every(Boolean), 'it has an edit');
       for (const fixed of [...results, moduleOf(code, '$2')]) {
         assert.deepEqual(
-          // These excerpts do not show how a leader resigns.
+          // The samples have no step-down code, so ignore that rule.
           findingsIn(fixed).flatMap(({ rule }) => (rule.id === 'leader-never-steps-down' ? [] : rule.id)),
           [],
           fixed,
@@ -370,7 +370,7 @@ test('a cluster size that is guessed from a name is a tab stop, and the caveat s
   assert.equal(suggestionWith('@cluster_size 3')?.title, 'Lead only while a majority replies');
 });
 
-test('a standby gets the tie-break first', () => {
+test('for a standby, the lowest-node tie-break is the first suggestion', () => {
   const [first, second] = titlesFor(`
     defmodule Depot.Standby do
       def check(primary), do: if(Node.ping(primary) == :pang, do: promote_to_primary())
@@ -379,7 +379,7 @@ test('a standby gets the tie-break first', () => {
   assert.match(second ?? '', /for a single standby/);
 });
 
-test('an election that answers a call asks for callers that wait', () => {
+test('the suggestion for an election inside a call warns that callers must wait for a leader', () => {
   const [title] = titlesFor(`
     defmodule Depot.Nodes do
       def handle_call(:elect, _from, state), do: {:reply, elect(state.nodes), state}
@@ -388,19 +388,19 @@ test('an election that answers a call asks for callers that wait', () => {
   assert.match(title ?? '', /Callers must wait for a leader/);
 });
 
-test('a named half stays half where other code adds one to it', () => {
+test('the fix changes the comparison, not the attribute, if other code adds one to that attribute', () => {
   const text = moduleOf('@limit div(@nodes, 2)\ndef won?(votes), do: votes >= @limit\ndef needed, do: @limit + 1', '');
   const fix = findingsIn(text).find(({ fix }) => fix)?.fix;
   assert.equal(applyEdits(text, fix?.edits ?? []), text.replace('>=', '>'));
 });
 
-test('a quorum of the peers and this node keeps this node', () => {
+test('the fix of a quorum keeps the `+ 1` that counts the local node', () => {
   const text = moduleOf('def quorum(peers), do: div(length(peers) + 1, 2)\ndef won?(votes, s), do: votes >= quorum(s.all)', '');
   const fix = findingsIn(text)[0]?.fix;
   assert.equal(applyEdits(text, fix?.edits ?? []), text.replace('+ 1, 2)', '+ 1, 2) + 1'));
 });
 
-/** The first suggestion for a server with this state at boot and these clauses, and what is reported after it. */
+/** Applies the first suggestion to a GenServer with this initial state and these clauses. Returns the text and the rules still reported. */
 function cured(initial: string, clauses: string): { readonly text: string; readonly left: readonly string[] } {
   const before = moduleOf(`use GenServer\ndef init(first), do: {:ok, ${initial}}\n${dedent(clauses)}`, '');
   const [finding] = findingsIn(before);
@@ -440,20 +440,20 @@ for (const [what, initial, clauses, opposite] of [
     '%{state | leader: leader, writable: false}',
   ],
 ] as const) {
-  test(`a leader steps down from ${what}`, () => {
+  test(`the election suggestion adds a step-down that resets ${what}`, () => {
     const { text, left } = cured(initial, clauses);
     assert.ok(text.slice(text.indexOf('def handle_info(:check_leader')).includes(opposite), text);
     assert.deepEqual(left, []);
   });
 }
 
-test('each takeover of a module gets the quorum', () => {
+test('the election suggestion guards every takeover in the module', () => {
   const promote = '{:noreply, %{s | role: :leader}}';
   const { text } = cured('%{role: :follower}', `${onLoss('s', promote)}\ndef handle_info({:nodedown, _}, s), do: ${promote}`);
   assert.equal(text.match(/if elected_node\(\) == node\(\) do/g)?.length, 2, text);
 });
 
-test('a takeover that starts work leaves a finding for the step-down', () => {
+test('if a takeover starts work, leader-never-steps-down remains after the suggestion', () => {
   const { left } = cured('%{role: :follower}', onLoss('s', 'Jobs.start()\n{:noreply, %{s | role: :leader}}'));
   assert.deepEqual(left, ['leader-never-steps-down']);
 });
@@ -461,7 +461,7 @@ test('a takeover that starts work leaves a finding for the step-down', () => {
 const beat = 'def handle_info(:beat, s) do\nProcess.send_after(self(), :beat, 100)\n{:noreply, s}\nend';
 const startsBeating = 'Logger.warning("taking over")\nsend(self(), :beat)\n{:noreply, %{s | role: :leader}}';
 
-test('a former leader stops the timer that its takeover started, and waits for a leader again', () => {
+test("the suggested step-down stops the leader's timer and resumes waiting for a leader", () => {
   const { text, left } = cured(
     '%{role: :follower, timer: Process.send_after(self(), :leader_timeout, 900)}',
     `def handle_info(:leader_timeout, s) do\n${startsBeating}\nend\n${beat}`,
@@ -499,7 +499,7 @@ for (const peers of [
   });
 }
 
-test('a role that only node events update gets a timer, unless that would repeat an effect', () => {
+test('a role updated only by node events gets a periodic check, unless that would repeat a side effect', () => {
   const onEvent = (effect: string): string => `def handle_info({event, peer}, state) when event in [:nodeup, :nodedown] do
     ${effect}
     {:noreply, %{state | leader?: node() == Enum.min([node() | Node.list()])}}

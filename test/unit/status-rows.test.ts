@@ -5,7 +5,7 @@ import { configurationRow, findingsRow, limitRow, slow } from '../../client/src/
 const none = { error: 0, warning: 0, info: 0, hint: 0 };
 const name = (uri: string) => uri.replace('file:///shop/', '');
 
-test('the first row says how the server is, then how many findings there are', () => {
+test('the findings status row shows the server state, or the finding counts once it runs', () => {
   assert.deepEqual(findingsRow('starting', undefined, none, 0), { text: 'Netsplit is starting', busy: true });
   const stopped = findingsRow('stopped', undefined, none, 0);
   assert.deepEqual([stopped.severity, stopped.command?.command], ['error', 'netsplit.restartServer']);
@@ -21,18 +21,18 @@ test('the first row says how the server is, then how many findings there are', (
   ]);
 });
 
-test('a file whose newest text was not looked at has no number of findings', () => {
+test('a file that is still being checked shows no finding count', () => {
   assert.deepEqual(findingsRow('running', { pending: true }, none, 0), { text: 'Netsplit is checking this file', busy: true });
 });
 
-test('a file that is not linted says why, and leads to the setting where one is the reason', () => {
+test('the status of an unlinted file gives the reason, and links to the setting if there is one', () => {
   const off = findingsRow('running', { notLinted: 'off' }, none, 3);
   assert.deepEqual([off.detail, off.command?.arguments], ['netsplit.enable is off', ['netsplit.enable']]);
   const large = findingsRow('running', { notLinted: 'tooLarge' }, none, 0);
   assert.deepEqual([large.detail, large.command], ['larger than 2 MiB (YAML: 500 kB)', undefined]);
 });
 
-test('the second row is the configuration, or offers one', () => {
+test('the configuration status row shows the config file, or offers to create one', () => {
   assert.equal(configurationRow({}, name).command?.command, 'netsplit.createConfig');
   const good = configurationRow({ configuration: 'file:///shop/lib/.netsplit.json', configurationErrors: 0 }, name);
   assert.deepEqual(
@@ -43,7 +43,7 @@ test('the second row is the configuration, or offers one', () => {
   assert.deepEqual([bad.severity, bad.detail], ['error', '1 error; the last valid version applies']);
 });
 
-test('the third row is there only for a slow file, a project that is too large, and rules that did not finish', () => {
+test('the limit status row appears only for a slow file, an oversized project or unfinished rules', () => {
   assert.equal(limitRow({}), undefined);
   assert.equal(limitRow({ took: slow - 1 }), undefined);
   assert.equal(limitRow({ unfinished: ['a-rule'] })?.detail, 'did not finish: a-rule');

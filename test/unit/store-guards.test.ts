@@ -1,4 +1,4 @@
-/** A guard silences a race only where it covers the read and the write, and the silenced finding names it. */
+/** A guard suppresses a race finding only if it covers both the read and the write, and the suppressed finding points at the guard. */
 
 import assert from 'node:assert/strict';
 import test from 'node:test';
@@ -80,4 +80,6 @@ const cases: readonly (readonly [title: string, code: string, verdict: string])[
   ['the callbacks of one process', `use GenServer\ndef handle_cast(id, s) do ${lookup}; ${insert}; {:noreply, s} end`, ':ets.insert'],
 ];
 
-for (const [title, code, verdict] of cases) test(`${title}: ${verdict}`, () => assert.equal(verdictOn(code), verdict));
+for (const [title, code, verdict] of cases)
+  test(`${title}: ${verdict === 'reported' ? 'the race is reported' : 'suppresses the race'}`, () =>
+    assert.equal(verdictOn(code), verdict));

@@ -1,4 +1,4 @@
-/** The building blocks of suggestions, and what is offered of them. */
+/** Tests the helpers that build suggestions, and which suggestions are offered. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { createExtractor } from '../../core/elixir/extract';
@@ -19,7 +19,7 @@ const extract = await createExtractor();
 
 type Build = (file: FileFacts, call: Call) => TextEdit | undefined;
 
-/** What is offered for an edit at the call of `Store.get`. */
+/** Builds an edit at the `Store.get` call. Returns the prepared suggestion, or undefined if it is rejected. */
 function offered(text: string, build: Build, width = 98) {
   const file = extract('lib/a.ex', text);
   const edit = build(file, callsTo(file, ['Store.get'])[0]!);
@@ -60,7 +60,7 @@ test('every rule has a corrected example, which the light bulb opens for a findi
   );
 });
 
-test('a block in a function of one line gives it `do … end`, with the line ends of the file', () => {
+test("inserting a block into a one-line function converts it to `do … end`, keeping the file's line endings", () => {
   const text = 'defmodule A do\n  def a, do: 1\n  def b(key), do: Store.get(key)\nend\n';
   const result =
     'defmodule A do\n  def a, do: 1\n\n  def b(key) do\n    case Store.get(key) do\n      {:ok, value} -> value\n    end\n  end\nend\n';
@@ -73,7 +73,7 @@ test('a string over several lines keeps its content when its code is indented', 
   assert.ok(edited(`def b do\n  value = Store.get(${literal})\n  value\nend\n`, inCase).includes(literal));
 });
 
-test('tab stops follow their code when a line is broken at the length that the project has set', () => {
+test("tab stops move with their code when a line is wrapped at the project's line length", () => {
   const text = 'def b(key) do\n  Store.get(key)\nend\n';
   const build: Build = (file, call) => replaceCode(file, call.range, `Store.get(key, ${tabStop('5_000')}, ${tabStop(':majority')})`);
   const [edit] = offered(text, build, 30)?.edits ?? [];
@@ -94,7 +94,7 @@ test('an edit that leaves a syntax error, or changes nothing, is not offered', (
   }
 });
 
-test('a new function goes to the end of the module, under a name that is free', () => {
+test('a new function is added at the end of the module, under an unused name', () => {
   const text = 'defmodule A do\n  def b(key), do: Store.get(key)\n  def quorum?, do: true # Why.\nend\n';
   const result = edited(text, (file, call) => addFunction(file, call, `def ${freshName(file, call, 'quorum?')}, do: false`));
   assert.equal(result, text.replace('Why.\n', 'Why.\n\n  def quorum2?, do: false\n'));

@@ -28,7 +28,7 @@ function lintText(text: string, options: Options = {}) {
   });
 }
 
-/** Compares the findings of a text with the rules that its carets name. */
+/** Asserts that the findings are exactly those marked with carets and rule ids in the text. */
 function found(written: string, options: Options = { off: [suppressionWithoutReason] }): void {
   const text = dedent(written);
   const expected = marksIn(text).map(({ range, label }) => [label, text.slice(range.start, range.end), range.start]);
@@ -47,7 +47,7 @@ function fixed(text: string): string {
   return applyEdits(text, findings[0]!.fix!.edits);
 }
 
-test('disable-for-next-line reaches over blank lines and comments to the next line of code', () => {
+test('disable-for-next-line skips blank lines and comments', () => {
   found(`
     # netsplit:disable-for-next-line wait-forever -- r
 
@@ -67,21 +67,21 @@ test('comments to disable the next line can be stacked', () => {
     #    ^^^^^^^^^ wait-forever`);
 });
 
-test('disable-for-this-line holds for the line of the comment', () => {
+test("disable-for-this-line applies only to the comment's line", () => {
   found(`
     :rpc.call(a) # netsplit:disable-for-this-line wait-forever -- r
     :rpc.call(b)
     #^^^^^^^^ wait-forever`);
 });
 
-test('disable-for-this-file holds everywhere, above the comment too', () => {
+test('disable-for-this-file applies to the whole file, also above the comment', () => {
   found(`
     :rpc.call(a)
     # netsplit:disable-for-this-file wait-forever -- r
     :rpc.call(b)`);
 });
 
-test('disable-for-lines:N holds for the comment’s line and the N lines after it', () => {
+test("disable-for-lines:N applies to the comment's line and the next N lines", () => {
   found(`
     :rpc.call(a)
     #^^^^^^^^ wait-forever
@@ -92,21 +92,21 @@ test('disable-for-lines:N holds for the comment’s line and the N lines after i
     #^^^^^^^^ wait-forever`);
 });
 
-test('a finding is where it starts, however far it goes', () => {
+test('a multi-line finding is suppressed at its first line', () => {
   const whole = callRule('whole-call', ':rpc.call', (call) => call.range);
   const text = '# netsplit:disable-for-next-line whole-call -- r\n:rpc.call(\n  a\n)';
   const { findings, suppressed } = lintText(text, { rules: [whole, unusedSuppression] });
   assert.deepEqual([findings.length, suppressed.length], [0, 1]);
 });
 
-test('one comment names several rules, and each is judged by itself', () => {
+test('each rule in a multi-rule suppression is checked for use separately', () => {
   found(`
     # netsplit:disable-for-next-line wait-forever, send-blindly,never-found -- r
     #                                                           ^^^^^^^^^^^ unused-suppression
     send(:rpc.call(a), b)`);
 });
 
-test('what is turned off is kept, with the reason', () => {
+test('suppressed findings are returned with their reason', () => {
   const { suppressed } = lintText(
     '# netsplit:disable-for-this-file wait-forever -- in a task  \n:rpc.call(a)\n:rpc.call(b) # netsplit:disable-for-this-line send-blindly',
   );
@@ -119,7 +119,7 @@ test('what is turned off is kept, with the reason', () => {
   );
 });
 
-test('text that looks like a comment turns nothing off', () => {
+test('a directive inside a string, in mid-comment or with a stray space suppresses nothing', () => {
   found(`
     """
     # netsplit:disable-for-this-file wait-forever -- r
@@ -130,7 +130,7 @@ test('text that looks like a comment turns nothing off', () => {
     # netsplit: disable-for-this-file wait-forever`);
 });
 
-test('a rule that is off, unknown to the run or had an exception is not called unused', () => {
+test('a suppression is not reported as unused if its rule is off or threw', () => {
   const directive = '# netsplit:disable-for-this-file wait-forever -- r\n';
   assert.deepEqual(lintText(directive, { off: [wait] }).findings, []);
   const failing = rule('wait-forever', {
@@ -143,7 +143,7 @@ test('a rule that is off, unknown to the run or had an exception is not called u
   assert.equal(failures.length, 1);
 });
 
-test('a rule that is not a candidate ran: it had nothing to say', () => {
+test('a suppression is reported as unused if the prefilter skipped its rule', () => {
   const result = lint(extract('lib/a.ex', '# netsplit:disable-for-this-file wait-forever -- r\n'), {
     rules,
     candidates: [unusedSuppression],
@@ -156,18 +156,18 @@ test('a rule that is not a candidate ran: it had nothing to say', () => {
   );
 });
 
-test('in a file that cannot be parsed in full nothing is called unused', () => {
+test('no suppression is reported as unused in a file with a syntax error', () => {
   found(`
     # netsplit:disable-for-this-file wait-forever -- r
     def f( do`);
 });
 
-test('a rule that misses the project is not called unused', () => {
+test('a suppression is not reported as unused if its rule needs a project and there is none', () => {
   const byProject = rule('by-project', { check: (_, { project }) => (project ? [] : []) });
   assert.deepEqual(lintText('# netsplit:disable-for-this-file by-project -- r\n', { rules: [byProject, unusedSuppression] }).findings, []);
 });
 
-test('a rule that does not exist is named, with the one that is meant', () => {
+test('a misspelled rule id in a suppression is reported, with a fix', () => {
   const text = '# netsplit:disable-for-this-file wait-forver -- r\n:rpc.call(a)\n';
   const [unused, kept] = lintText(text).findings;
   assert.match(unused!.message, /Unknown rule `wait-forver`: .* Did you mean `wait-forever`\?/);
@@ -217,14 +217,14 @@ for (const [what, comment, at, message] of unreadable) {
   });
 }
 
-test('the fix takes the comment out with its line, or behind the code with the blanks before it', () => {
+test("the unused-suppression fix removes the comment's whole line, or a trailing comment with its spaces", () => {
   assert.equal(fixed('a\n  # netsplit:disable-for-next-line never-found -- r\n  b\n'), 'a\n  b\n');
   assert.equal(fixed('a\r\n  # netsplit:disable-for-next-line never-found -- r \r\n  b\r\n'), 'a\r\n  b\r\n');
   assert.equal(fixed('a # netsplit:disable-for-this-line never-found  \nb\n'), 'a\nb\n');
   assert.equal(fixed('a\n# netsplit:disable-for-this-file never-found'), 'a\n');
 });
 
-test('the fix takes one of several names out', () => {
+test('the unused-suppression fix removes one rule id from a list', () => {
   const around = (names: string) =>
     `# netsplit:disable-for-this-file ${names} -- r\n:rpc.call(${names.includes('send') ? 'send(a, b)' : 'a'})\n`;
   assert.equal(fixed(around('never-found, wait-forever')), around('wait-forever'));
@@ -232,12 +232,12 @@ test('the fix takes one of several names out', () => {
   assert.equal(fixed(around('wait-forever,never-found , send-blindly')), around('wait-forever,send-blindly'));
 });
 
-test('when no name is left the fix takes the whole comment', () => {
+test('the unused-suppression fix removes the whole comment if all its rules are unused', () => {
   const text = '# netsplit:disable-for-this-file never-found, wait-forever -- r\na\n';
   for (const { fix } of lintText(text).findings) assert.equal(applyEdits(text, fix!.edits), 'a\n');
 });
 
-test('a reason is asked for only where it is missing', () => {
+test('suppression-without-reason is reported only if the reason is missing', () => {
   found(
     `
     :rpc.call(a) # netsplit:disable-for-this-line wait-forever --

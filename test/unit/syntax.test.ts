@@ -9,7 +9,7 @@ import { casesOf } from '../support/rule-cases';
 const { parse, read } = await loadParser();
 const known: ReadonlySet<string> = new Set(nodeKinds);
 
-/** Compares every node with the library's own, which are slow but documented; returns the comments that the library has. */
+/** Asserts that each node matches tree-sitter's documented but slow node API. Returns tree-sitter's comment nodes. */
 function compare(root: SyntaxNode, libraryRoot: Node): Node[] {
   const comments: Node[] = [];
   const stack: [SyntaxNode, Node][] = [[root, libraryRoot]];
@@ -29,7 +29,7 @@ function compare(root: SyntaxNode, libraryRoot: Node): Node[] {
 
 const examples = rules.flatMap((rule) => casesOf(rule).flatMap(({ bad, good }) => [bad, good].filter((text) => text !== undefined)));
 
-test('the nodes are those of the library, in examples and in what is left of them half way', () => {
+test("the syntax tree matches tree-sitter's for all rule examples, whole and cut in half", () => {
   let compared = 0;
   for (const example of examples) {
     for (const text of [example, `# 😀 é\n${example.slice(0, example.length / 2)}`]) {
@@ -48,7 +48,7 @@ test('the nodes are those of the library, in examples and in what is left of the
   assert.ok(compared > 200);
 });
 
-test('a long file with a `case` in each function is read', () => {
+test('a file of 3,000 functions, each with a `case`, parses without errors', () => {
   const functions = Array.from({ length: 3000 }, (_, index) => `def f${index}(x) do\n    case x do\n      1 -> x.end\n    end\n  end`);
   const { root, broken } = read(`defmodule Long do\n  ${functions.join('\n  ')}\nend\n`);
   assert.equal(broken, false);
@@ -58,7 +58,7 @@ test('a long file with a `case` in each function is read', () => {
 test('two backslashes in an uppercase sigil do not escape its delimiter', () => {
   const delimiters = ['()', '[]', '{}', '<>', '||', '//', '""', "''"];
   for (const sigil of delimiters.flatMap(([open, close]) => [`~S${open}\\\\${close}`, `~SQL${open}a\\\\\\${close}b${close}`])) {
-    // A sigil that runs on ends at the call's parenthesis, without a syntax error.
+    // If the sigil overran its delimiter, it could end at the call's `)` without a syntax error, so compare the items too.
     const text = `[${sigil}, g(1)]`;
     const { root, broken } = read(text);
     assert.deepEqual([broken, root.kids[0]?.kids.map(({ start, end }) => text.slice(start, end))], [false, [sigil, 'g(1)']], text);
@@ -66,7 +66,7 @@ test('two backslashes in an uppercase sigil do not escape its delimiter', () => 
   assert.equal(read(String.raw`~S(\)`).broken, true);
 });
 
-test('the kinds that lowering tells apart are in the grammar', () => {
+test('every node kind that lowering uses exists in the grammar', () => {
   const tree = parse('');
   const types = new Set(tree.language.types);
   tree.delete();
@@ -76,7 +76,7 @@ test('the kinds that lowering tells apart are in the grammar', () => {
   );
 });
 
-test('separators that Elixir accepts are no syntax errors', () => {
+test('unusual separators that Elixir accepts are not syntax errors', () => {
   const accepted = [
     'fn x ->\n  a\n  b;\nend',
     'fn x ->\r\n  ok?; # why\r\n  # not\r\nend',

@@ -32,7 +32,7 @@ interface Taught {
   readonly reference: string | undefined;
 }
 
-/** The lesson where `‸` stands in the text of a file, within a project of the other files; undefined where there is none. */
+/** Returns the hover lesson at the `‸` in `marked`, or undefined if there is none. `others` are further project files. */
 function taught(marked: string, others?: Readonly<Record<string, string>>): Taught | undefined {
   const offset = marked.indexOf('‸');
   assert.ok(offset >= 0, 'no ‸ in the text');
@@ -63,7 +63,7 @@ const five = {
       replicas: 5`,
 };
 
-test('a quorum: the table of sizes, with the row of this project marked', () => {
+test("the quorum hover shows a table of cluster sizes, with the project's size marked", () => {
   const { on, text, rules: pages } = lesson('length(votes) ‸>= div(cluster_size, 2) + 1', five);
   assert.equal(on, 'length(votes) >= div(cluster_size, 2) + 1');
   assert.equal(
@@ -86,10 +86,10 @@ test('a quorum: the table of sizes, with the row of this project marked', () => 
   assert.deepEqual(pages, ['quorum-from-visible-nodes']);
 });
 
-test('a quorum says what it asks for, wherever it is computed', () => {
+test('the quorum hover describes the threshold, at its definition or its comparison', () => {
   const half = lesson('‸quorum = div(cluster_size, 2)\n    length(votes) >= quorum');
   assert.equal(half.on, 'quorum = div(cluster_size, 2)');
-  // Who is counted decides whether half is wrong: the rule says so, not the lesson.
+  // Whether half is wrong depends on what is counted, so the hover leaves that verdict to the rule.
   assert.match(half.text, /^\*\*Quorum\*\* of `cluster_size`\n/);
   assert.deepEqual(half.rules, ['quorum-half-is-not-majority']);
   assert.equal(lesson('quorum = div(cluster_size, 2)\n    length(votes) >= quo‸rum').on, 'length(votes) >= quorum');
@@ -99,11 +99,11 @@ test('a quorum says what it asks for, wherever it is computed', () => {
   const visible = lesson('nodes = [node() | Node.list()]\n    length(votes) ‸>= div(length(nodes), 2) + 1');
   assert.match(visible.text, /^\*\*Quorum\*\* of `length\(nodes\)`: this counts the visible nodes, so each side/);
   assert.equal(taught('defmodule A do\n  @quorum di‸v(5, 2) + 1\nend\n')?.on, '@quorum div(5, 2) + 1');
-  // Half of the members that are gone is enough to block: nothing is wrong, and nothing is said about it.
+  // Half of the members failing is enough to block, so this is correct and the hover adds no verdict.
   assert.match(lesson('failed_votes ‸>= div(cluster_size, 2)').text, /^\*\*Quorum\*\* of `cluster_size`\n/);
 });
 
-test('a quorum marks the size that the code writes, also one beyond the usual', () => {
+test('the quorum hover marks a literal cluster size, even beyond the usual rows', () => {
   assert.match(lesson('majority = ‸div(5, 2) + 1', five).text, /\| \*\*5\*\* \| \*\*3\*\* \| \*\*2\*\* \| ← written here \|/);
   assert.match(
     lesson('quorum = ‸div(9, 2) + 1').text,
@@ -116,7 +116,7 @@ test('a quorum marks the size that the code writes, also one beyond the usual', 
   assert.doesNotMatch(lesson('length(votes) >= ‸div(cluster_size, 2) + 1').text, /←/);
 });
 
-test('where the project does not say how many nodes are members, the sizes of its deployments are marked', () => {
+test('without a known cluster size, the quorum hover marks the sizes of the deployments', () => {
   const deployment = (name: string, replicas: number) => `
     apiVersion: apps/v1
     kind: Deployment
@@ -138,14 +138,14 @@ test('where the project does not say how many nodes are members, the sizes of it
   assert.equal(text.split('←').length, 3);
 });
 
-/** The two lines, without their labels. */
+/** Returns the hover's "During a partition" and "Afterwards" lines, without their labels. */
 function linesOf({ text }: Taught): readonly string[] {
   const found = /^.+ in a partition\n\n- \*\*During a partition:\*\* (.+)\n- \*\*Afterwards:\*\* (.+)(?:\n|$)/.exec(text);
   assert.ok(found, text);
   return found.slice(1);
 }
 
-test('every primitive is told in two lines, with a page that says more', () => {
+test('every partition hover has two short sentences and a link to a rule or reference', () => {
   const ids = new Set(rules.map(({ id }) => id));
   for (const primitive of [...primitives, remoteCall, remoteSend]) {
     const { functions, split, heal, rules: pages, reference } = primitive;
@@ -160,7 +160,7 @@ test('every primitive is told in two lines, with a page that says more', () => {
   assert.equal(new Set(named).size, named.length, 'a function is told about twice');
 });
 
-test('every function that is told about exists, where its library is known', () => {
+test('every function of a known library that has a hover exists', () => {
   const rows = readFileSync('core/libraries/exports.tsv', 'utf8').trimEnd().split('\n').slice(1);
   const known = new Map<string, Set<string>>();
   for (const row of rows) {
@@ -177,7 +177,7 @@ test('every function that is told about exists, where its library is known', () 
   assert.ok(checked > 80, `${checked}`);
 });
 
-/** What is told at a call, by what of it is named, and whose words are used. */
+/** Each row: code with a cursor, the text that the hover covers, and the library whose partition text it must use. */
 const calls: readonly (readonly [body: string, on: string, library: Library])[] = [
   [':global.reg‸ister_name(:x, self())', ':global.register_name(:x, self())', global],
   [':global.whereis_name‸(:x)', ':global.whereis_name(:x)', global],
@@ -197,7 +197,7 @@ const calls: readonly (readonly [body: string, on: string, library: Library])[] 
 ];
 
 for (const [body, on, { partition }] of calls) {
-  test(`in the words of its library: ${on}`, () => {
+  test(`the hover uses its library's partition text: ${on}`, () => {
     const found = lesson(body);
     assert.equal(found.on, on);
     const [split, heal] = linesOf(found);
@@ -207,7 +207,7 @@ for (const [body, on, { partition }] of calls) {
   });
 }
 
-/** What else is told about: a part of the first line. */
+/** Calls with their own hover text, each with a pattern for its "During a partition" line. */
 const others: readonly (readonly [body: string, split: RegExp])[] = [
   [':rpc.c‸all(node, M, :f, [])', /returns `\{:badrpc, reason\}`/],
   [':erpc.c‸all(node, M, :f, [])', /raises `\{:erpc, :timeout\}` or `\{:erpc, :noconnection\}`/],
@@ -229,10 +229,11 @@ const others: readonly (readonly [body: string, split: RegExp])[] = [
 ];
 
 for (const [body, split] of others) {
-  test(`in words of its own: ${body.replace('‸', '')}`, () => assert.match(linesOf(lesson(body))[0] ?? '', split));
+  test(`the hover has a function-specific partition text: ${body.replace('‸', '')}`, () =>
+    assert.match(linesOf(lesson(body))[0] ?? '', split));
 }
 
-test('aliases and captures are seen through, and a call over several lines is marked by its name', () => {
+test('hovers resolve aliases and captures, and cover only the name of a multi-line call', () => {
   assert.equal(
     taught('defmodule A do\n  alias Phoenix.PubSub\n  def f(x), do: PubSub.br‸oadcast(A, "a", x)\nend\n')?.on,
     'PubSub.broadcast(A, "a", x)',
@@ -241,7 +242,7 @@ test('aliases and captures are seen through, and a call over several lines is ma
   assert.equal(lesson(':global.tr‸ans({:x, self()}, fn ->\n      x\n    end)').on, ':global.trans');
 });
 
-test('what a call does depends on what the project says', () => {
+test('a hover reflects how the project sets up Horde, Mnesia and Presence', () => {
   const quorum = `
     defmodule Shop.Jobs do
       use Horde.DynamicSupervisor
@@ -268,7 +269,7 @@ test('what a call does depends on what the project says', () => {
   assert.equal(taught(inModule(track), five), undefined);
 });
 
-test('a resolver of :global is told about, the default one too', () => {
+test('the :global.register_name hover describes the given conflict resolver', () => {
   const heal = (resolver: string) => linesOf(lesson(`:global.register_n‸ame(:x, self()${resolver})`))[1] ?? '';
   assert.match(heal(', &:global.random_exit_name/3'), /`random_exit_name`, kills/);
   assert.match(heal(', &:global.random_notify_name/3'), /`\{:global_name_conflict, name\}`/);
@@ -276,7 +277,7 @@ test('a resolver of :global is told about, the default one too', () => {
   assert.match(heal(', &Example.resolve/3'), /The resolver that is passed here decides/);
 });
 
-test('members of :ra that are written out are counted', () => {
+test('the :ra.start_cluster hover counts a literal member list', () => {
   const { text } = lesson(':ra.start_clus‸ter(:default, :shop, {:module, M, %{}}, [{:shop, :a@h}, {:shop, :b@h}, {:shop, :c@h}])');
   assert.match(text, /\n- \*\*3 members:\*\* a majority is 2, so 1 can fail\.$/);
   assert.doesNotMatch(lesson(':ra.start_clus‸ter(:default, :shop, {:module, M, %{}}, x)').text, /members:/);
@@ -299,7 +300,7 @@ const quiet: readonly string[] = [
   '# :global.regis‸ter_name(x, self())',
 ];
 
-test('elsewhere nothing is taught', () => {
+test('local calls, unrelated arithmetic, strings and comments get no hover', () => {
   for (const body of quiet) assert.equal(taught(inModule(body)), undefined, body);
   assert.equal(taught('defmodule Shop do\n  defp list, do: []\n  def f, do: li‸st()\nend\n'), undefined);
   assert.equal(taught('‸'), undefined);

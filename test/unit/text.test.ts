@@ -44,7 +44,7 @@ test('lines end with LF, CRLF and CR', () => {
   assert.deepEqual(lineStarts('\n'), [0, 1]);
 });
 
-test('a place counts lines and UTF-16 code units from 1', () => {
+test('positions are 1-based, with columns in UTF-16 code units', () => {
   const text = 'a\n🦄b';
   assert.deepEqual(positionAt(lineStarts(text), text.indexOf('b')), { line: 2, column: 3 });
   assert.deepEqual(positionAt(lineStarts(text), 0), { line: 1, column: 1 });
@@ -65,19 +65,19 @@ test('every offset is on the line whose start is the last one before it', () => 
   );
 });
 
-test('indentation is the white space that begins a line, up to the place asked for', () => {
+test("indentationAt returns a line's leading whitespace, up to the offset", () => {
   assert.equal(indentationAt('a\n \tb', 5), ' \t');
   assert.equal(indentationAt('a\r  b', 5), '  ');
   assert.equal(indentationAt('    b', 2), '  ');
 });
 
-test('a text ends its lines as its first line does', () => {
+test('lineEnding returns the first line ending of the text, or LF', () => {
   assert.equal(lineEnding('a\r\nb\n'), '\r\n');
   assert.equal(lineEnding('a\nb\r\n'), '\n');
   assert.equal(lineEnding('a'), '\n');
 });
 
-test('dedent takes what all lines share', () => {
+test('dedent removes the common indentation', () => {
   assert.equal(dedent('\n    a\n\n      b\n    '), 'a\n\n  b');
   assert.equal(dedent('a\n  b'), 'a\n  b');
   assert.equal(dedent(''), '');
@@ -101,7 +101,7 @@ test('carets point at the line above them', () => {
   assert.equal(withoutCarets(text), 'one(two)\nthree');
 });
 
-test('carets point the same with CRLF, and comments with words are no carets', () => {
+test('caret marks work with CRLF, and a comment with a caret after a word is not a mark', () => {
   const text = 'a(b)\r\n# ^\r\n# a ^ b\r\nc';
   assert.deepEqual(
     marksIn(text).map(({ range }) => text.slice(range.start, range.end)),
@@ -110,11 +110,11 @@ test('carets point the same with CRLF, and comments with words are no carets', (
   assert.equal(withoutCarets(text), 'a(b)\r\n# a ^ b\r\nc');
 });
 
-test('carets without a line above are a mistake', () => {
+test('caret marks with no line above throw', () => {
   assert.throws(() => marksIn('# ^^^\na'), /no line above/);
 });
 
-test('of a range over several lines the first line counts', () => {
+test('onFirstLine clips a range to its first line', () => {
   const text = 'a do \r\n  b\nend';
   assert.deepEqual(onFirstLine(text, { start: 0, end: text.length }), { start: 0, end: 4 });
   assert.deepEqual(onFirstLine(text, { start: 0, end: 3 }), { start: 0, end: 3 });

@@ -1,4 +1,4 @@
-/** The mistakes that every text about distributed Elixir begins with: whoever tries Netsplit tries these, so the default profile reports them. */
+/** The textbook mistakes of distributed Elixir. New users try these first, so the default profile must report them. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { createExtractor } from '../../core/elixir/extract';

@@ -1,4 +1,4 @@
-/** What `drill --from-tests` takes for evidence. */
+/** Tests what `drill --from-tests` accepts as evidence of node-local state. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import type { Step, StepKind, Touch, Trial } from '../../lab/history/steps';
@@ -20,13 +20,13 @@ const trialOf = (steps: readonly Step[], repeats: Trial['repeats'] = []): Trial 
 const compare = (kind: StepKind, answers: [string, string, string], isStale = false) =>
   differentAnswers(trialOf([step(kind, 'GET /', 'read')], [{ read: 0, after: 0, answers, isStale }]))?.repeated?.b;
 
-test('a token that changes with each request is no difference, and hides none', () => {
+test('a per-request token does not count as a difference between nodes, and does not hide one', () => {
   assert.equal(compare('request', ['200 "x1" 5', '200 "x2" 5', '200 "x3" 5']), undefined);
   assert.equal(compare('request', ['200 "x1" is 5', '200 "x2" is 4', '200 "x3" is 5']), '…is 4');
   assert.equal(compare('request', ['200 a ', '200 a b', '200 a ']), '…a b');
 });
 
-test('the value of a call counts only if node b still has the old one', () => {
+test("a call's differing result counts only if node b returns the stale value", () => {
   assert.equal(compare('call', ['new', 'other', 'new']), undefined);
   assert.equal(compare('call', ['new', 'old', 'new'], true), 'old');
 });
@@ -36,7 +36,7 @@ function goesOn(...steps: readonly Step[]): boolean {
   return attemptsFor(run, new Usage([run], [{ name: 'table', kind: 'table' }], true), false).length > 0;
 }
 
-test('a test goes on for a change, and not for a fill, a look or a scrape', () => {
+test('a test is tried on two nodes if it reads back a change, but not for a cache fill, direct inspection or metrics scrape', () => {
   assert.ok(goesOn(step('request', 'POST /pay', 'miss query write'), step('request', 'POST /pay', 'read')));
   assert.ok(goesOn(step('request', 'GET /', 'miss write'), step('request', 'GET /', 'read write')));
   assert.ok(!goesOn(step('request', 'GET /', 'miss query write'), step('request', 'GET /other', 'read')));

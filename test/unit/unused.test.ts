@@ -1,4 +1,4 @@
-/** Which code of an application nothing runs. */
+/** Tests the detection of application code that never runs. */
 
 import assert from 'node:assert/strict';
 import test from 'node:test';
@@ -73,7 +73,7 @@ const unusedIn = (among: typeof code, file: ReturnType<typeof extract>) =>
     .functions.filter((fn) => !isRun(among, fn))
     .map(({ module, name, arity }) => `${module}.${name}/${arity}`);
 
-test('functions that nothing calls, names or starts', () => {
+test('functions that production code never calls, references or starts are unused', () => {
   const unused = [...files.values()].filter(({ path }) => path.startsWith('lib/')).flatMap((file) => unusedIn(code, file));
   assert.deepEqual(unused, [
     'Shop.Counter.reset/0',
@@ -86,7 +86,7 @@ test('functions that nothing calls, names or starts', () => {
   ]);
 });
 
-test('a plug without a behaviour runs where a router names it', () => {
+test('a plug without a behaviour counts as used if a router references it', () => {
   const plug = extract('lib/limit.ex', 'defmodule Limit do\n  def call(conn, _), do: conn\nend');
   const router = extract('lib/router.ex', 'defmodule Router do\n  plug Limit\nend');
   assert.deepEqual(unusedIn(parsedProject({ facts: [plug] }).code, plug), ['Limit.call/2']);

@@ -1,4 +1,4 @@
-/** The entry that `netsplit verify --write` keeps, from plain results and a real repository. */
+/** Tests the knowledge base entry that `netsplit verify --write` saves, using synthetic results and a real Git repository. */
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
@@ -66,7 +66,7 @@ function fixedProject(files: Readonly<Record<string, string>> = {}) {
   return { root, read, edit, write, entries: () => read().match(/^## /gm)?.length };
 }
 
-test('an entry has the failure, diff, accepted loss, limits and guard, and keeps CRLF and the BOM', () => {
+test('an entry has the failure, diff, accepted loss, limits and regression drill, and keeps CRLF and the BOM', () => {
   const { read, write } = fixedProject();
   assert.deepEqual(write(['--offline']), { recorded: file });
   assert.match(read(), /^\uFEFF# Ours\r\n.*2 of 3 runs: Two leaders.*To be completed.*-lead\(\)\r\n\+if quorum/s);
@@ -74,7 +74,7 @@ test('an entry has the failure, diff, accepted loss, limits and guard, and keeps
   assert.doesNotMatch(read(), /[^\r]\n|HEAD|project-learnings/);
 });
 
-test('a rerun replaces a given root cause, and never what a person typed', () => {
+test('a rerun replaces an earlier --root-cause, but never hand-edited text', () => {
   const { read, write, edit, entries } = fixedProject();
   write(['--root-cause', 'A guess.']);
   write(['--root-cause', 'No quorum.']);
@@ -91,7 +91,7 @@ test('a rerun replaces a given root cause, and never what a person typed', () =>
   assert.deepEqual([read(), entries()], [edited, 1]);
 });
 
-test('another drill or other faulty code is another bug, and an unrelated commit is not', () => {
+test('a different drill or different faulty code adds an entry, but an unrelated commit does not', () => {
   const { root, write, entries } = fixedProject();
   write();
   release('v2', { 'lib/leader.ex': 'lead()\n', 'README.md': 'Hello' }, root);
@@ -103,7 +103,7 @@ test('another drill or other faulty code is another bug, and an unrelated commit
   assert.equal(entries(), 3);
 });
 
-test('secrets and machine paths are hidden, and text stays text', () => {
+test('an entry hides secrets and absolute paths, and escapes Markdown and HTML', () => {
   const { root, read, write, entries } = fixedProject({
     'lib/keys.ex': '@api_key "hunter2"\n@cookie :hunter2\nlogin(password:\n  "hunter2")\nwrite(token: token)\n',
     'config/prod.exs': 'hunter2',

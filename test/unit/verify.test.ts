@@ -1,4 +1,4 @@
-/** The verdict of `netsplit verify`, from plain results of two versions. */
+/** Tests the verdict of `netsplit verify`, using synthetic results for the old and the new version. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import type { DrillEvent } from '../../lab/history/drill';
@@ -51,7 +51,7 @@ const claimsTwice = failed(script(['whole', ':ok'], ['larger', ':ok']));
 
 const ok = { atom: ':ok' };
 const error = { tuple: [{ atom: ':error' }, { atom: ':sold_out' }] };
-/** A call with itself: its first and second answer, and the stock after none, one and both. */
+/** Builds the serial runs of a call raced with itself, from its first and second result and the stock after zero, one and two calls. */
 function race([a, b]: readonly [Term, Term], stocks: readonly number[], rowsAfter: (calls: number) => Rows = () => ({})): Partial<Check> {
   const runs = (['', 'a', 'ab'] as const).map(
     (order, calls): Run => ({
@@ -71,7 +71,7 @@ function race([a, b]: readonly [Term, Term], stocks: readonly number[], rowsAfte
 const lastItem = race([ok, error], [1, 0, 0]);
 const withRowIn = (table: string) => race([ok, error], [1, 0, 0], (calls) => ({ [table]: calls > 0 ? [{ note: 'sold' }] : [] }));
 
-/** A call with itself in memory: its answers, and what `observe` returns after none, one and both. */
+/** Like `race`, for in-memory state: `states` are the values of `observe` after zero, one and two calls. */
 function inMemory(answers: readonly [Term, Term], states: readonly Term[] = []): Partial<Check> {
   const history = race(answers, []).inTurn as History;
   const step = (side: Side): Step => ({
@@ -181,18 +181,18 @@ const cases: readonly (readonly [verdict: string, title: string, before: readonl
 for (const [verdict, title, before, after] of cases)
   test(`${verdict}: ${title}`, () => assert.equal(compare(before, after).verdict, verdict));
 
-test('an edited race file is named, since it may now accept a failure', () => {
+test('the verdict mentions an edited race file, since it may now accept a failure', () => {
   const versions = { before: { checks: [failed()] }, after: { checks: [passed()] } };
   const { verdict, reasons } = verdictOf({ ref: 'HEAD', ...versions, problems: [], edited: ['lock.race.exs'] });
   assert.equal(verdict, 'fixed');
   assert.match(reasons[0]?.message ?? '', /lock.race.exs was changed or deleted/);
 });
 
-test('a run that stopped early is not fixed', () => {
+test('an interrupted run gives the verdict not-reproduced', () => {
   assert.equal(compare([failed()], [passed()], [], ['the run was interrupted.']).verdict, 'not-reproduced');
 });
 
-test('the verdict shows an accepted loss of availability, which excuses no lost write', () => {
+test('the verdict mentions an accepted loss of availability, which does not excuse a lost write', () => {
   const acceptUnavailable = 'all must agree';
   const { conclusion, reasons } = compare([failed(leads(true))], [passed({ ...leads(false), acceptUnavailable })]);
   assert.match(conclusion, /^Fixed: .* accepted loss of availability/);
@@ -200,14 +200,14 @@ test('the verdict shows an accepted loss of availability, which excuses no lost 
   assert.equal(compare([failed(lastItem)], [passed({ ...race([ok, ok], [1, 1, 1]), acceptUnavailable })]).verdict, 'worse');
 });
 
-test('a silenced failure blocks the fix of another only if it is newly silenced', () => {
+test('a suppressed failure prevents the verdict `fixed` if the suppression is new or nothing else was fixed', () => {
   const [old, now] = [failed(other), failed(other)];
   assert.equal(compare([failed(), old], [passed(), now], [now]).verdict, 'not-fixed');
   assert.equal(compare([failed(), old], [passed(), now], [old, now]).verdict, 'fixed');
   assert.equal(compare([old], [now], [old, now]).verdict, 'not-fixed');
 });
 
-test('tests are compared one by one', () => {
+test('`mix test` results are compared per test between the two versions', () => {
   const suite = (all: Record<string, boolean>): Suite => ({
     results: Object.entries(all).map(([name, passed]) => ({ id: `ShopTest ${name}`, passed, ...place })),
   });
@@ -229,7 +229,7 @@ test('an undefined function is a failure only if the application calls it', () =
   assert.equal(unlessFunctionIsMissing(check, 'on(:a, Shop.claim())').status, 'failed');
 });
 
-test('a call of a script is on the larger side only with a running majority, once the cut is noticed', () => {
+test('a script call counts as on the larger side only with a running majority, after the cut is noticed', () => {
   const on = (node: string): DrillEvent => ({
     type: 'script-call',
     at: 0,

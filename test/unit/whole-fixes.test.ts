@@ -1,9 +1,9 @@
-/** Fixes of rings and registries that are withheld where the edit would not cover every use. */
+/** Tests that fixes for hash rings and registries are withheld if they would not be right for every use. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { findingsOf, moduleFile } from '../support/variations';
 
-test('the local node is added to a list only if the ring is its only reader', () => {
+test("hash-ring-forgets-self has a fix only if the ring is the node list's only reader", () => {
   const hasFix = (statement: string): readonly boolean[] => {
     const code = `def ring do\n  peers = Node.list()\n  ${statement}\n  HashRing.add_nodes(HashRing.new(), peers)\nend`;
     return findingsOf('hash-ring-forgets-self', moduleFile('Depot.Ring', code)).map(({ fix }) => fix !== undefined);

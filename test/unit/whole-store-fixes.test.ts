@@ -58,7 +58,7 @@ for (const [caller, isFixed] of Object.entries(callers)) {
   });
 }
 
-test('a row update keeps its prefix, and has no fix where the Repo filters queries', () => {
+test('the fix of a row update keeps the schema prefix, and is withheld if the Repo has `prepare_query`', () => {
   for (const change of ['Pass.changeset', 'Ecto.Changeset.change']) {
     const fixes = (code: string) => fixesOf(passes(change), { 'lib/pass.ex': schema, 'lib/repo.ex': `defmodule Repo do\n${code}\nend` });
     assert.match(fixes('def pass(id, tenant), do: get!(Pass, id, prefix: tenant)'), /prefix: pass\.__meta__\.prefix/);
@@ -66,7 +66,7 @@ test('a row update keeps its prefix, and has no fix where the Repo filters queri
   }
 });
 
-test('a row lock does not enclose a request that local helpers make', () => {
+test("a row lock's transaction does not enclose an external request made through local helpers", () => {
   const update = 'pass |> Pass.changeset(%{balance: pass.balance - 1}) |> Repo.update!()';
   const helpers = 'defp a(x), do: b(x)\n  defp b(x), do: c(x)\n  defp c(x), do: d(x)\n  defp d(x), do: e(x)';
   const fixes = (body: string, last: string) =>

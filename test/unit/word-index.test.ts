@@ -30,7 +30,7 @@ test('searches see files that were edited, added or deleted after the index was 
   }
 });
 
-test('searches test linearly many files when modules share last names', async () => {
+test('caller searches stay linear in the file count when many modules share their last name segment', async () => {
   const extract = await createExtractor();
   const using = (code: string): string => `  defmodule Error do\n  end\n  defmacro __using__(_), do: quote(do: ${code})`;
   const modulesOf = (app: string) => [

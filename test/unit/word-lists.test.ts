@@ -1,6 +1,6 @@
 /**
- * The lists of words that guess what a name means, and who needs each. Every case has another result when its list matches nothing, and so has the
- * project after which it is written. Projects whose findings were judged wrong do not count.
+ * Justifies each word list that rules use to guess what a name means. Without the list, each case would get a different result, and so
+ * would the real project that it is modelled on. Projects whose findings were judged wrong do not count.
  */
 
 import assert from 'node:assert/strict';
@@ -11,7 +11,7 @@ import { rules } from '../../core/rules';
 import { parsedProject } from '../support/project';
 
 interface Case {
-  /** Absent: no real project is known to need the list. */
+  /** The real project that the case is modelled on. Absent if none is known to need the list. */
   readonly after?: string;
   readonly rule: string;
   readonly says: string;
@@ -19,12 +19,12 @@ interface Case {
   readonly code: string;
 }
 
-/** Two projects need it, or `stays` says why it is there with fewer. */
+/** A word list needs cases from two real projects, or one case and a reason to keep it in `stays`. */
 type List =
   | { readonly cases: readonly [Case & { after: string }, Case & { after: string }] }
   | { readonly stays: string; readonly cases: readonly [Case] };
 
-/** By the name of the list, or of the function that holds it. */
+/** Keyed by the name of the word list, or of the function that contains it. */
 const lists: Readonly<Record<string, List>> = {
   namesLock: {
     stays: 'it lowers the severity under a lock whose code is not known',
@@ -556,12 +556,12 @@ const lists: Readonly<Record<string, List>> = {
 };
 
 const extract = await createExtractor();
-/** Without a sign of a cluster some warnings are only information. */
+/** Marks the project as clustered. Otherwise some warnings would be lowered to info. */
 const cluster = extract('lib/cluster.ex', 'defmodule Peers do def join(peer), do: Node.connect(peer) end');
 
 for (const [list, { cases }] of Object.entries(lists)) {
   for (const { after = 'no real project', rule, says, module = 'Shop', code } of cases) {
-    test(`the words of ${list}, after ${after}`, () => {
+    test(`the word list ${list} gives the expected result in a case modelled on ${after}`, () => {
       const asked = rules.filter(({ id }) => id === rule);
       assert.equal(asked.length, 1);
       const file = extract('lib/shop.ex', `defmodule ${module} do\n${code}\nend`);

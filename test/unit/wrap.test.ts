@@ -1,4 +1,4 @@
-/** The wrapping of generated pages. */
+/** Tests the line wrapping of generated Markdown pages. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { marked } from 'marked';
@@ -20,7 +20,7 @@ test('a wrapped page fits 120 columns and renders the same, wherever a line ends
   }
 });
 
-test('code, tables, headings and hard line breaks stay', () => {
+test('wrapping leaves code, tables, headings and hard line breaks unchanged', () => {
   const long = 'word '.repeat(40).trim();
   const page = `# ${long}\n\n| a |\n| --- |\n| ${long} |\n\n\`\`\`\n${long}\n\`\`\`\n\na  \nb\n\n- a\n  \`\`\`\n  ${long}\n  \`\`\`\n`;
   assert.equal(wrapped(page), page);

@@ -1,4 +1,4 @@
-/** What an edit makes of a caller and its wrapper, and when there is none. */
+/** Tests how edits change a caller and its wrapper, and when no edit is offered. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { lint } from '../../core/lint/linter';
@@ -12,7 +12,7 @@ const moduleOf = (name: string, functions: readonly string[]): string =>
   `defmodule ${name} do\n${functions.join('\n\n').replace(/^(?=.)/gm, '  ')}\nend\n`;
 const shop = (...functions: string[]): string => moduleOf('Shop', functions);
 
-/** Without `store`, the file has no project. */
+/** `store` is the body of a `Store` module in a second file. Without it, the text is linted outside a project. */
 function check(id: string, text: string, store?: string) {
   const place = { path, ...(store && { project: { 'lib/store.ex': moduleOf('Store', [store]) } }) };
   const context = offerContextOf(place, text);
@@ -50,14 +50,14 @@ test('an edit to an argument is made at the call', () => {
 const send = 'def add(server, item), do: push(server, {:add, item}, :low)';
 const push = (more: string) => `defp push(id, command, priority), do: :ra.pipeline_command(id, command, ${more}priority)`;
 
-test('a private wrapper with one caller is edited in its own terms', () => {
+test('a private wrapper with one caller is edited in place, using its own parameter names', () => {
   assert.equal(
     edited('ra-pipeline-correlation-atom', shop(send, push(''))),
     shop(send, push(':no_correlation, ').replace(', do:', ',\n  do:')),
   );
 });
 
-test('a wrapper that has other users stays as it is', () => {
+test('a wrapper with other possible callers is left unchanged, and the edited call is inlined', () => {
   const direct = 'def add(server, item), do: :ra.pipeline_command(server, {:add, item}, :no_correlation, :low)';
   const other = 'def drop(server), do: push(server, :drop, make_ref())';
   for (const rest of [[other, push('')], ['def pusher, do: &push/3', push('')], [push('').replace('defp', 'def')]])
@@ -66,12 +66,12 @@ test('a wrapper that has other users stays as it is', () => {
 
 const hit = (put: string) => `def hit(page) do\n  count = :ets.lookup_element(:hits, page, 2)\n  ${put}({page, count + 1})\n  :ok\nend`;
 
-test('a wrapper whose last call is replaced is removed, with its spec', () => {
+test('a wrapper is removed with its @spec when its last caller no longer uses it', () => {
   const text = shop(hit('put'), '@spec put(tuple) :: true\ndefp put(row), do: :ets.insert(:hits, row)');
   assert.equal(edited('ets-read-modify-write', text), shop('def hit(page) do\n  :ets.update_counter(:hits, page, {2, 1})\n  :ok\nend'));
 });
 
-test('no edit bypasses a log line, a guard or another module', () => {
+test('no edit bypasses a wrapper that logs, has a guard or is in another module', () => {
   const logging = 'defp put(row) do\n  Logger.info("write")\n  :ets.insert(:hits, row)\nend';
   for (const put of [logging, 'defp put(row) when elem(row, 1) < 100, do: :ets.insert(:hits, row)'])
     assert.equal(edited('ets-read-modify-write', shop(hit('put'), put)), undefined);

@@ -1,4 +1,4 @@
-/** Where a finding behind a wrapper stands, what it points to, and which edits it keeps. */
+/** Tests findings reached through a wrapper: their location, related locations and edits. */
 
 import assert from 'node:assert/strict';
 import test from 'node:test';
@@ -13,7 +13,7 @@ import { parsedProject } from '../support/project';
 
 const extract = await createExtractor();
 
-/** Each module is a file. Returns what one rule reports in all of them, and what a guard silences. */
+/** Runs one rule on modules that each get their own file. Returns its findings, and the guards that suppressed others. */
 function check(id: string, modules: Record<string, string>) {
   const chosen = rules.filter((rule) => rule.id === id);
   const facts = Object.entries(modules).map(([name, body]) => extract(`lib/${name}.ex`, `defmodule ${name} do\n${body}\nend\n`));
@@ -38,7 +38,7 @@ function check(id: string, modules: Record<string, string>) {
   return { findings, places: findings.map(({ at }) => at), guards, shown: results.flatMap((result) => folded(result.findings)).length };
 }
 
-test('a finding stands in the function that makes the mistake, with the wrappers as related places', () => {
+test('a finding is reported in the caller that makes the mistake, with the wrappers as related locations', () => {
   const { findings } = check('node-connect-result', {
     Peers: 'def dial(node), do: Node.connect(node)',
     Front: 'defdelegate dial(node), to: Peers',
@@ -59,7 +59,7 @@ test("a wrapper's own mistake is reported once, in the wrapper, and keeps its ed
   );
 });
 
-test('a wrapper that only forwards is silent if every caller avoids the problem, and says which', () => {
+test('a forwarding wrapper is not reported if every caller avoids the problem, and the caller is named as the guard', () => {
   const Links = 'def drop(node), do: Node.disconnect(node)';
   const Attach = 'def run(node) do\ntrue = Node.connect(node)\nLinks.drop(node)\nend';
   const { places, guards } = check('node-disconnect-overlap', { Links, Attach });
@@ -68,14 +68,14 @@ test('a wrapper that only forwards is silent if every caller avoids the problem,
   assert.deepEqual(check('node-disconnect-overlap', { Links, Attach, Evict }).places, ['lib/Links.ex: Node.disconnect']);
 });
 
-test("a wrapper's variables and those of its caller stay apart", () => {
+test("a wrapper's variables are not confused with caller variables of the same name", () => {
   const Table = 'def read(id) do\n[{_, key}] = :ets.lookup(:hits, id)\nkey\nend\ndef write(id, n), do: :ets.insert(:hits, {id, n})';
   const bump = (written: string) => `def bump(key, other) do\nn = Table.read(key)\nTable.write(${written}, n + 1)\nend`;
   assert.equal(check('ets-read-modify-write', { Table, Hits: bump('key') }).places.length, 1);
   assert.deepEqual(check('ets-read-modify-write', { Table, Hits: bump('other') }).places, []);
 });
 
-test('a default counts unless a caller passes something else, in any file', () => {
+test('a default argument is reported unless all callers, in any file, override it', () => {
   const Ping = 'def ask(node, wait \\\\ :infinity), do: GenServer.call({Server, node}, :ping, wait)';
   assert.equal(check('rpc-infinite-timeout', { Ping }).places.length, 1);
   assert.deepEqual(check('rpc-infinite-timeout', { Ping, Page: 'def show(node), do: Ping.ask(node, 500)' }).places, []);
@@ -92,12 +92,12 @@ test('a field of the state is a constant only while nothing else is written to i
   assert.deepEqual(check('rpc-infinite-timeout', { Poller: server(changing) }).places, []);
 });
 
-test('wrappers that call one another in a circle end', () => {
+test('analysis of mutually recursive wrappers terminates', () => {
   const circle = { A: 'def go(n), do: B.go(Node.connect(n))', B: 'def go(n), do: A.go(n)', C: 'def run(n), do: if(A.go(n), do: :ok)' };
   assert.deepEqual(check('node-connect-result', circle).places, []);
 });
 
-test('a wrapper does not make a finding lighter', () => {
+test("a wrapper does not lower a finding's severity", () => {
   const leader = (me: string) => `def leader?, do: ${me} == Enum.min([node() | Node.list()])`;
   const [direct] = check('election-by-node-order', { Sweeper: leader('node()') }).findings;
   const [wrapped] = check('election-by-node-order', { Net: 'def me, do: node()', Sweeper: leader('Net.me()') }).findings;
@@ -123,7 +123,7 @@ test('the callers of one helper are shown as one finding, and a comment silences
   assert.deepEqual(counts('Mode.get() # netsplit:disable-for-this-line rescue-misses-exit', 'Mode.get()'), [1, 1]);
 });
 
-test('a finding inside a wrapper needs a comment there, or at each of its callers', () => {
+test('a finding inside a wrapper is suppressed by a comment there, or by one at every caller', () => {
   const lines = [
     'def a, do: up(:global.whereis_name(:a))',
     'def b, do: up(:global.whereis_name(:b))',
