@@ -1,2 +1,2 @@
-/** What was asked cannot be done. The message goes to stderr as it is, and the exit status is 2. */
+/** An expected error that stops a command. Its message is printed to stderr, and the exit status is 2. */
 export class Failure extends Error {}

@@ -1,6 +1,6 @@
 /**
- * What editors start: `mcp` for assistants, `race`, `drill` and `verify` for the lab, `check` for a baseline, else the language server, also in a
- * browser's worker. They are one file, so that the extension carries the parser and the rules once. Each runs as a process of its own.
+ * The entry point for editors. Runs `mcp`, `race`, `drill`, `verify` or `check` (for baselines), and otherwise the language server, also in
+ * a web worker. Each runs as its own process, but from one bundle, so that the extension ships the parser and the rules only once.
  */
 const command = typeof process === 'object' ? process.argv?.[2] : undefined;
 

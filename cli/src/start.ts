@@ -1,4 +1,4 @@
-/** Where the command line starts. `check` has a bundle of its own, which loads faster. */
+/** The entry point of the command line. `check` has its own bundle, which loads faster. */
 import path from 'node:path';
 import { loadBundle } from './process/bytecode';
 import { restartUnderLimit } from './process/memory-limit';

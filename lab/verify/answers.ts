@@ -1,11 +1,14 @@
-/** What an answer says by Elixir's conventions. Answers are texts, as `inspect` prints them. */
+/** Classifies return values by Elixir's conventions. An answer is a call's return value, as `inspect` prints it. */
 
 export const isSuccess = (answer: string): boolean => /^(?:\{?:ok\b|true$)/.test(answer) && !isRefusal(answer) && !isFalse(answer);
 
 export const isFalse = (answer: string): boolean => answer === 'false' || answer === '{:ok, false}';
 
-/** A transaction wraps an error in `{:ok, _}`, and `**` starts an exception. */
+/** Whether the answer is an error (also inside a transaction's `{:ok, _}`), an exception (`** …`), or missing. */
 export const isRefusal = (answer: string): boolean => /^(?:(?:\{:ok, )?\{?:(?:error|badrpc|aborted)\b|\*\* |no answer$)/.test(answer);
 
-/** An atom or a tagged tuple, such as `:busy` or `false`. It is a refusal where the answer used to be a success. */
+/**
+ * Whether the answer is an atom or tagged tuple other than a success, such as `:busy` or `false`. It counts as a refusal if the call used
+ * to succeed.
+ */
 export const isOtherTag = (answer: string): boolean => /^(?:\{?:\w|false$|nil$)/.test(answer) && !isSuccess(answer);

@@ -10,7 +10,7 @@ import { Run } from '../nodes/run';
 import type { VerifyRun } from './result';
 
 export interface Base extends Pick<VerifyRun, 'root' | 'repository' | 'commit' | 'changed' | 'edited'> {
-  /** The code and settings that git ignores, such as `config/dev.secret.exs`, absolute. Both versions run with them. */
+  /** Absolute paths of git-ignored code and settings, such as `config/dev.secret.exs`. Both versions run with them. */
   readonly ignored: readonly string[];
 }
 

@@ -5,18 +5,21 @@ import type { Environment } from '../nodes/child';
 import { digest, entriesOf, remove } from '../nodes/directories';
 import type { Project } from '../nodes/project';
 
-/** No key covers a database server or another outside store, so results expire. */
+/** Results expire because the cache key cannot cover a database server or other external state. */
 const lifetimeMs = 24 * 3600 * 1000;
 
-/** These differ between terminals, and say nothing to an application. */
+/** Matches environment variables that differ between terminals but do not affect the application. */
 const ofTerminal = /^(?:_|(?:OLD)?PWD|SHLVL|COLUMNS|LINES|WINDOWID|(?:I?TERM|TMUX|VSCODE|SSH|NODE_CHANNEL)\w*)$/;
 
-/** The digest of a file's content. A missing file has an empty one. */
+/** Returns the digest of a file's content, or '' if it is missing. */
 export function contentKey(file: string): string {
   return statSync(file, { throwIfNoEntry: false })?.isFile() ? digest(readFileSync(file, 'latin1')) : '';
 }
 
-/** What the build of a commit takes from this machine: the toolchain, the variables, and the dependencies, which git may not track. */
+/**
+ * Returns a digest of the build inputs that a commit does not determine: the toolchain, the environment variables and the compiled
+ * dependencies.
+ */
 export function buildKey({ toolchain, mixEnv, dependencies }: Project, env: Environment): string {
   const variables = Object.entries(env).filter(([name]) => !ofTerminal.test(name));
   const modules = dependencies.flatMap((ebin) => entriesOf(ebin).map((name) => contentKey(path.join(ebin, name))));

@@ -1,8 +1,11 @@
-/** Finds a change that passes a drill by doing less. What a minority refuses is no loss. */
+/** Detects a change that passes a drill by giving up availability. Refusals on the minority side of a cut do not count. */
 import type { Changes, Check, Reason } from './result';
 import { newRefusal } from './script-refusals';
 
-/** A loss must show in every run, since a busy machine can delay one takeover. */
+/**
+ * Compares a drill's availability in both versions. A loss counts only if every run shows it, because a busy machine can delay one
+ * failover.
+ */
 export function drillLosses(old: Check, now: Check): Changes {
   const dead = now.basics?.find(({ what, isProvided }) => !isProvided && old.basics?.some((each) => each.what === what && each.isProvided));
   if (dead && now.status !== 'skipped')
@@ -20,7 +23,7 @@ export function drillLosses(old: Check, now: Check): Changes {
     const [former = [], present = []] = [old, now].map(({ services }) => services?.filter((service) => service.what === what));
     if ([...former, ...present].some(({ isProvided }) => isProvided)) continue;
     const lack = `the larger side never ${what}`;
-    // The bug may have ended the old run before its fault.
+    // `former` can be empty: the bug may have ended the old version's run before the fault was injected.
     if (former.length > 0) others.push({ kind: 'note', message: `${lack}, as before.` });
     else if (now.acceptUnavailable) losses.push(`${lack}.`);
     else others.push({ kind: 'unknown', message: `${lack}, and the old version's runs did not show whether it did.` });

@@ -1,4 +1,4 @@
-/** Runs drills on one version, with a check for each of their scenarios. */
+/** Runs drills on one version, and returns a `Check` result for each scenario. */
 import { type DrillOptions, type DrillPlanner, drill } from '../drill/drill';
 import { judge } from '../drill/judge';
 import { withOverrides } from '../drill/outline';
@@ -15,7 +15,10 @@ export async function drillChecks(kind: Check['kind'], planner: DrillPlanner, op
 
 const ofCluster: readonly string[] = ['nodes', 'nodeNames', 'settleMs', 'consoleName'];
 
-/** The drill of a project without files, on the cluster of the first file: an application may need its size or its names. */
+/**
+ * Returns the default drill, with the cluster settings of the first drill file: the application may depend on that size or those node
+ * names.
+ */
 export function defaultDrillOf([first = {}]: readonly DrillSpec[], overrides: DrillSpec): DrillSpec {
   const spec = withOverrides(first, overrides);
   const nodes = spec.split?.reduce((sum, size) => sum + size);

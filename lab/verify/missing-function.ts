@@ -1,7 +1,10 @@
-/** A file that calls a function which only the fix adds fails on the old code, but does not show the bug. */
+/**
+ * Detects a race or drill file that fails on the old commit only because it calls a function that the fix adds. That does not reproduce the
+ * bug.
+ */
 import type { Check } from './result';
 
-/** `source` is the text of the check's file. */
+/** Marks the check inconclusive if it hit an undefined function that is named in `source`, the text of its file. */
 export function unlessFunctionIsMissing(check: Check, source: string): Check {
   const said = JSON.stringify([check.reason, check.failures, check.calls]);
   const missing = [...said.matchAll(/\b[A-Z][\w.]{0,200}\.([a-z_]\w{0,200}[?!]?)\/\d{1,3}(?=(?:, which)? is undefined)/g)];

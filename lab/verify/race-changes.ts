@@ -1,6 +1,7 @@
 /**
- * Finds a change that passes a race by doing less. `race --fix` rejects any difference in the serial runs. A person's fix may add a column or
- * reshape an answer, so here only a loss counts, and another difference is a note.
+ * Detects a change that passes a race by dropping behaviour, such as refusing a call or skipping a write. `race --fix` rejects any
+ * difference in the serial runs, but a person's fix may add a column or reshape a return value. So here only lost behaviour counts, and
+ * other differences are notes.
  */
 import { shortened } from '../../core/text/words';
 import type { History, Side } from '../history/race';
@@ -11,7 +12,7 @@ import { isFalse, isOtherTag, isRefusal, isSuccess } from './answers';
 import { type Effect, effectOf } from './race-effects';
 import type { Changes, Check, Reason } from './result';
 
-/** One call on one version. A race that only crashes has no second call. */
+/** The effect of one call on one version, when run alone and when run after the other call. `second` is undefined in a crash-only race. */
 interface Call {
   readonly alone: Effect;
   readonly second: Effect | undefined;
@@ -58,25 +59,33 @@ const shown = ({ answer }: Effect): string => shortened(answer, 80);
 function isRefused(was: Effect, is: Effect): boolean {
   if (isRefusal(was.answer) || is.answer === was.answer) return false;
   if (isRefusal(is.answer) || (isFalse(is.answer) && isSuccess(was.answer))) return true;
-  // A read that returns another atom is not refused.
+  // A read-only call that merely returns a different atom has not been refused.
   return isOtherTag(is.answer) && !(is.hasState && is.acts) && (was.acts || !isOtherTag(was.answer));
 }
 
 function changeAlone(side: Side, { alone: was, second: formerSecond }: Call, { alone: is, second }: Call, old: Check): Change | undefined {
-  // Without state to compare, `:acquired` differs from `:busy` only in that a second call gets another answer.
+  // With no state to compare, a renamed success (`:acquired`) can be told from a refusal (`:busy`) only by a second call returning
+  // something else.
   const isRenamed = !is.hasState && !isRefusal(is.answer) && !isFalse(is.answer) && second !== undefined && isRefused(is, second);
   if (isRefused(was, is) && !isRenamed)
     return { kind: 'loss', message: `call ${side} alone returned ${shown(was)}, and is now refused: ${shown(is)}.` };
-  // A call that counts failed attempts returns an error and still writes. Other failed calls may rightly be rolled back now.
+  // A failing call that no longer writes may just be rolled back now. Count it only if that write was the raced one, as when counting
+  // failed attempts.
   const isWriteRaced = failedIn(old, 'state') && formerSecond?.answer === was.answer && !was.answer.startsWith('** ');
   const lost = isRefusal(was.answer) && !isWriteRaced ? undefined : lostWrite(was, is);
   return lost ? { kind: 'worse', message: `call ${side} alone no longer ${lost}.` } : undefined;
 }
 
-/** These rules take a serial order as right. The cure of another failure, such as a crash, may well change what a second call does. */
+/**
+ * These rules assume that the serial orders are correct. A fix for another rule, such as a crash, may legitimately change what a second
+ * call does.
+ */
 const trustingSerial: readonly string[] = ['race-not-serializable', 'race-nodes-differ', 'race-call-fails'];
 
-/** The oracle compares with the serial orders, so a race also passes once those have the bug. */
+/**
+ * Compares a call's behaviour after the other call. The oracle uses the serial orders as its reference, so a race would also pass if a
+ * change put the bug in them.
+ */
 function changeAsSecond(side: Side, former: Call, present: Call, old: Check): Change | undefined {
   const [was, is] = [former.second, present.second];
   if (!was || !is || !old.failures.every(({ rule }) => trustingSerial.includes(rule))) return undefined;
@@ -86,7 +95,8 @@ function changeAsSecond(side: Side, former: Call, present: Call, old: Check): Ch
   });
   const wasRefused = isRefusal(was.answer) || isRefused(former.alone, was);
   const isNowRefused = isRefusal(is.answer) || isRefused(present.alone, is);
-  // A race that passed may have had the bug in every order, as with a duplicate that a new index refuses.
+  // A new refusal counts only if the race used to fail. One that passed may have had the bug in every order, such as a duplicate that a new
+  // index now rejects.
   const hasFailed = old.status === 'failed';
   if (hasFailed && was.acts && !wasRefused) {
     if (isNowRefused) return change('loss', `returned ${shown(was)}, and is now refused: ${shown(is)}.`);
@@ -101,7 +111,7 @@ function changeAsSecond(side: Side, former: Call, present: Call, old: Check): Ch
     const advice = is.acts || failedIn(old, 'answers') ? '' : ' If it is meant to be idempotent, add `accept :answers, "REASON"`.';
     return change('worse', `was refused with ${shown(was)}. Now both succeed, even without an overlap.${advice}`);
   }
-  // Answers with a masked value, such as `<id>`, may differ in it.
+  // Skip answers with a masked value such as `<id>`: they may differ although their texts are equal.
   if (!hasFailed || !isAsAlone || is.answer.includes('<')) return undefined;
   if ([was.answer, former.alone.answer].includes(is.answer))
     return change(
@@ -117,7 +127,7 @@ function lostWrite(was: Effect, is: Effect): string | undefined {
   if (part) return `changes \`${part}\` of what \`observe\` returns`;
   const tableOf = (column: string) => column.slice(0, column.lastIndexOf('.'));
   const [former, present] = [was.written.map(tableOf), is.written.map(tableOf)];
-  // The work may have moved, as from a mail to a job.
+  // If the call writes to a new table, the work may have moved there, as from sending a mail to enqueuing a job.
   if (present.some((table) => !former.includes(table))) return undefined;
   const lost =
     former.find((table) => !present.includes(table)) ?? was.written.find((each) => is.columns.includes(each) && !is.written.includes(each));
@@ -125,7 +135,10 @@ function lostWrite(was: Effect, is: Effect): string | undefined {
   return was.acts && !is.acts ? 'changes any state' : undefined;
 }
 
-/** If another part has begun to change, the work may have moved there. */
+/**
+ * Returns a part of the observed value that the call no longer changes. Undefined if it now changes a new part, because the work may have
+ * moved there.
+ */
 function lostPart({ parts: former }: Effect, { parts: present }: Effect): string | undefined {
   if ([...present].some(([path, isChanged]) => isChanged && !former.get(path))) return undefined;
   return [...former].find(([path, isChanged]) => isChanged && present.get(path) === false)?.[0];

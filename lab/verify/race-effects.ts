@@ -1,14 +1,14 @@
-/** What one call of a race answers and changes, from the serial runs. */
+/** Derives a call's return value and state changes from the serial runs of a race. */
 import type { History, Run, Side, Term } from '../history/race';
 import { type Outcome, outcomesOf } from '../oracles/race/outcome';
 import { createHider } from '../oracles/race/secrets';
 
-/** What a call did as the last one of a serial run. */
+/** The return value and state changes of the last call in a serial run. */
 export interface Effect {
   readonly answer: string;
   /** The answer without its details: `{:ok, _}`. */
   readonly shape: string;
-  /** The `table.column`s that it changed, of all `columns`. */
+  /** The subset of `columns` that the call changed, as `table.column`. */
   readonly written: readonly string[];
   readonly columns: readonly string[];
   readonly changesObserved: boolean;
@@ -16,7 +16,7 @@ export interface Effect {
   readonly parts: ReadonlyMap<string, boolean>;
   /** Whether the race compares any rows or observed value. */
   readonly hasState: boolean;
-  /** Whether it changes any state. Where no state is compared, its steps tell. */
+  /** Whether the call changes any state. If the race compares no state, this is inferred from its write and message steps. */
   readonly acts: boolean;
 }
 
@@ -57,7 +57,7 @@ function changedParts(bases: readonly Run[], runs: readonly Run[]): readonly (re
   return [...stableParts(runs)].flatMap(([path, value]) => (former.has(path) ? [[path, former.get(path) !== value] as const] : []));
 }
 
-/** The parts that are the same on every node and in every round. That leaves out times and ids. */
+/** Returns the parts of the observed value that are equal on every node and in every run, which excludes timestamps and ids. */
 function stableParts(runs: readonly Run[]): ReadonlyMap<string, string> {
   const [first = [], ...others] = runs.flatMap(({ observed }) =>
     observed.map((answer) => new Map('value' in answer ? partsOf(answer.value, '') : [])),
@@ -72,7 +72,7 @@ function partsOf(term: Term, path: string): readonly (readonly [path: string, va
 function childrenOf(term: Term): readonly (readonly [string, Term])[] {
   if (typeof term !== 'object') return [];
   if ('tuple' in term) return term.tuple.map((item, index) => [`[${index}]`, item]);
-  // Elements of lists with different lengths do not correspond.
+  // The key includes the length, so that elements of lists with different lengths are never compared.
   if ('length' in term) return term.map((item, index) => [`[${index + 1} of ${term.length}]`, item]);
   const nameOf = (key: Term) => (typeof key === 'object' && 'atom' in key ? key.atom.replace(':', '.') : `[${JSON.stringify(key)}]`);
   return 'map' in term ? term.map.map(([key, value]) => [nameOf(key), value]) : [];

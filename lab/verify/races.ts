@@ -9,13 +9,13 @@ import type { Scenario } from '../race/scenario';
 import { OutOfTime } from '../stop';
 import type { Check } from './result';
 
-/** `deadline` is a time of `performance.now()`. */
+/** `deadline` is a `performance.now()` timestamp. */
 export async function raceChecks(planner: Planner, options: RaceOptions, deadline: number): Promise<readonly Check[]> {
   const behaviour = new Map<string, Pick<Check, 'inTurn' | 'hangs'>>();
   const afterwards = async ({ lanes, results, sightings }: Finished) => {
     await lanes.map(results, async ({ scenario, failures }, runner) => {
       const hangs = [...sightings.of(scenario).mishaps].filter(isStuck);
-      // Where two nodes differ from one, the serial runs on two nodes have the bug themselves.
+      // After `race-nodes-differ`, use one node: serial runs on two nodes would have the bug themselves.
       const sound: Scenario = failures.some(({ rule }) => rule === 'race-nodes-differ') ? { ...scenario, nodes: [1] } : scenario;
       behaviour.set(scenario.id, { hangs, inTurn: await inTurn(runner, sound, deadline) });
     });
@@ -35,7 +35,10 @@ export async function raceChecks(planner: Planner, options: RaceOptions, deadlin
   }));
 }
 
-/** Undefined if the fence blocked something, which may be the cause of any refusal. */
+/**
+ * Runs the scenario's calls serially, and returns the history or an error message. Undefined if the fence blocked something, which could
+ * explain any refusal.
+ */
 async function inTurn(runner: Runner, scenario: Scenario, deadline: number): Promise<Check['inTurn']> {
   const blocked: string[] = [];
   await runner.watchFence((target) => blocked.push(target));

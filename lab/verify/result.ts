@@ -1,4 +1,4 @@
-/** What `netsplit verify` saw of two versions, and what it concludes: plain data. Types only. */
+/** Types for the results of both versions in `netsplit verify`, and for its verdict. */
 import type { DrillFailure } from '../drill/result';
 import type { Place } from '../history/place';
 import type { History } from '../history/race';
@@ -8,50 +8,53 @@ import type { Stop } from '../stop';
 
 export type Failure = RaceFailure | DrillFailure;
 
-/** Something that the larger side did or did not do during a fault, in one run. */
+/** A capability, such as accepting writes, and whether the majority side provided it during a fault in one run. */
 export interface Service {
-  /** Completes "the larger side no longer": `accepts writes`. */
+  /** A verb phrase such as `accepts writes`, which completes "the larger side no longer …". */
   readonly what: string;
   readonly isProvided: boolean;
 }
 
-/** One `on` of a script. */
+/** One `on` call in a scripted drill. */
 export interface ScriptCall {
-  /** The function, or else the whole expression. */
+  /** The name of the called function, or else the text of the whole expression. */
   readonly callee: string;
   readonly answer: string;
   readonly hasReturned: boolean;
-  /** Where its node was: `whole` without a fault, and `smaller` on any side without a majority. In an `unnoticed` cut any call may time out. */
+  /**
+   * The calling node's side: `whole` without a fault, `larger` with a majority, `smaller` without one. `unnoticed` is a cut that the node
+   * has not detected, where any call may time out.
+   */
   readonly side: 'whole' | 'larger' | 'smaller' | 'unnoticed';
 }
 
-/** A race, a scenario of a drill file, or a default scenario, on one version. */
+/** The result, on one version, of a race, a drill file's scenario, or a default scenario. */
 export interface Check {
-  /** The same for both versions. */
+  /** Identifies the check across both versions. */
   readonly id: string;
   readonly kind: 'race' | 'drill' | 'default';
   readonly name: string;
   readonly place?: Place | undefined;
-  /** `skipped`: it does not apply to this application. */
+  /** `skipped` means that the scenario does not apply to this application. */
   readonly status: 'passed' | 'failed' | 'skipped' | 'inconclusive';
   readonly reason?: string | undefined;
-  /** Errors and warnings, whatever silences them. Their places are those of this version. */
+  /** Errors and warnings, including suppressed ones. Their locations refer to this version's source. */
   readonly failures: readonly Failure[];
   readonly acceptUnavailable?: string | undefined;
-  /** Of a drill: its conclusive runs. */
+  /** Drills only: the number of conclusive runs. */
   readonly runs?: number;
-  /** Of a drill: whether it saw an expression, a name or a group of the user's own. */
+  /** Drills only: whether the drill monitored any expression, registered name or process group from the user's code. */
   readonly watchesOwnCode?: boolean;
-  /** Of a drill: what any node did at any time, with or without a fault. */
+  /** Drills only: whether any node ever provided each service, with or without a fault. */
   readonly basics?: readonly Service[];
   readonly services?: readonly Service[];
-  /** Of a script: the calls of each run. */
+  /** Scripted drills only: the calls of each run. */
   readonly calls?: readonly (readonly ScriptCall[])[];
-  /** Of a race: its calls without an overlap, or why they cannot run so. */
+  /** Races only: the history of running the calls serially, or the error that prevented it. */
   readonly inTurn?: History | string | undefined;
-  /** Of a race: whether it accepts two successes as long as the state is sound. */
+  /** Races only: whether `accept :answers` applies, which allows both calls to succeed if the state is consistent. */
   readonly acceptsAnswers?: boolean | undefined;
-  /** Of a race: its deadlocks and hangs, also accepted ones. */
+  /** Races only: the deadlocks and hangs that occurred, including accepted ones. */
   readonly hangs?: readonly string[];
 }
 
@@ -59,9 +62,9 @@ export interface Suite {
   readonly results: readonly TestResult[];
   /** The ids of the skipped and excluded tests. */
   readonly skipped?: readonly string[];
-  /** Why `mix test` did not get to its end. */
+  /** The reason that `mix test` did not finish. */
   readonly error?: string;
-  /** What the fence blocked, which may be the cause of any failure. */
+  /** Describes the outside access that the fence blocked, which could explain any test failure. */
   readonly blocked?: string;
 }
 
@@ -71,13 +74,13 @@ export interface VersionResults {
 }
 
 export interface Comparison {
-  /** As the user named it. */
+  /** The git ref of the old version, as the user typed it. */
   readonly ref: string;
   readonly before: VersionResults;
   readonly after: VersionResults;
   /** The race and drill files of the commit that have been changed or deleted. */
   readonly edited?: readonly string[];
-  /** Why parts did not run. */
+  /** A message for each phase, such as the drills or the tests, that could not be compared. */
   readonly problems: readonly string[];
 }
 
@@ -105,22 +108,22 @@ export interface Verdict {
   readonly verdict: 'fixed' | 'not-fixed' | 'worse' | 'not-reproduced';
   /** One sentence that starts with the verdict. */
   readonly conclusion: string;
-  /** The gravest first. */
+  /** Sorted with the most serious first. */
   readonly reasons: readonly Reason[];
 }
 
 export interface VerifyProgress {
   readonly type: 'progress';
-  /** The counts and the time are those of the present part, such as the races at the commit. */
+  /** `finished`, `total` and `remainingMs` cover only the current phase, such as the races at the old commit. */
   readonly finished: number;
   readonly total: number;
   readonly remainingMs: number;
   readonly text: string;
 }
 
-/** How a check behaves differently, whether or not it passes. */
+/** The differences in a check's behaviour between the two versions, whether or not it passes. */
 export interface Changes {
-  /** Losses of availability, as sentences. A file can accept these. */
+  /** Losses of availability, as sentences. A file can allow these with `accept_unavailable`. */
   readonly losses: readonly string[];
   readonly others: readonly Reason[];
 }

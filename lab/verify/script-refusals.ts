@@ -1,4 +1,4 @@
-/** A script often demands a refusal, such as that of a second claim. This tells such a refusal from a loss of availability. */
+/** Distinguishes a refusal that a scripted drill expects, such as that of a second claim, from a loss of availability. */
 import { shortened } from '../../core/text/words';
 import { isOtherTag, isRefusal, isSuccess } from './answers';
 import type { ScriptCall } from './result';
@@ -10,11 +10,14 @@ interface Refusal {
 
 type Calls = readonly ScriptCall[];
 
-/** These errors say that the call could not be served, where others say that the request was wrong. */
+/** Matches errors that mean the service was unavailable, as opposed to the request being invalid. */
 const outage =
   /unavailable|unreachable|quorum|majority|minority|partition|timeout|node_?down|noconnection|disconnected|degraded|replica|no_leader|read_only/;
 
-/** Compares the calls of one function in a run of each version. `hasFailed` is about the old one. */
+/**
+ * Returns a refusal of `callee` in the new version's run where it succeeded in the old one. `hasFailed` is whether the old version failed
+ * the drill.
+ */
 export function newRefusal(callee: string, before: Calls, after: Calls, hasFailed: boolean): Refusal | undefined {
   const wasTagged = before.some((call) => call.callee === callee && isSuccess(call.answer));
   const succeeds = (call: ScriptCall) =>
@@ -27,7 +30,7 @@ export function newRefusal(callee: string, before: Calls, after: Calls, hasFaile
     const [earlier, later] = [after.slice(0, after.indexOf(last)), after.slice(after.indexOf(last))];
     const nextOther = later.findIndex((call) => call.callee !== callee);
     const recovers = later.slice(0, nextOther < 0 ? undefined : nextOther).some((call) => call.side === 'whole' && succeeds(call));
-    // A predicate that was true on both sides of a cut is a role, which no earlier call uses up.
+    // A predicate that was true on both sides of a cut tests a role, like `leader?`, so an earlier success does not explain a refusal.
     const isRole = callee.endsWith('?') && side === 'larger' && successes.some((call) => call.side === 'smaller');
     const isUsedUp = earlier.some(succeeds) && !recovers && !isRole;
     const isExplained = isUsedUp || (hasFailed && mayBeBug(successes, before));
@@ -40,7 +43,10 @@ export function newRefusal(callee: string, before: Calls, after: Calls, hasFaile
   return refusals.find(({ isLoss }) => isLoss) ?? refusals[0];
 }
 
-/** The only success, directly before the script failed, may be the very bug. So may a stale value that several nodes returned then. */
+/**
+ * Whether the old successes may have been the bug itself: a single one just before the script failed, or a stale value that several nodes
+ * returned then.
+ */
 function mayBeBug(successes: Calls, before: Calls): boolean {
   const final = before.at(-1);
   const followsChange = before.some(({ callee }) => callee !== final?.callee);

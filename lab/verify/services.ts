@@ -1,4 +1,4 @@
-/** What the application did for its users during a drill, from the history. */
+/** Derives from a drill's history which services, such as leadership and writes, stayed available. */
 import type { DrillEvent, DrillHistory, EventOf, Label, ScenarioName, Timeline } from '../history/drill';
 import { isAbout, isExclusive, isUnanswered } from '../oracles/drill/invariants';
 import { largerSidesOf } from '../oracles/drill/larger-side';
@@ -6,7 +6,7 @@ import { liveHolders, replay } from '../oracles/drill/state';
 import { calledIn } from '../oracles/drill/text';
 import type { ScriptCall, Service } from './result';
 
-/** What the drill could not tell is left out. */
+/** Returns the services of the majority side during a scenario's faults. Omits those that the drill could not determine. */
 export function servicesIn(history: DrillHistory, timeline: Timeline, scenario: ScenarioName): readonly Service[] {
   const partitions = largerSidesOf({ ...history, clusters: [timeline] }).filter((side) => side.scenario === scenario);
   const seen = partitions.flatMap(({ roles, acceptedWrites }, index) => {
@@ -21,14 +21,17 @@ export function servicesIn(history: DrillHistory, timeline: Timeline, scenario: 
   return seen.flatMap(({ what, isProvided }) => (isProvided === undefined ? [] : { what, isProvided }));
 }
 
-/** Whether any node ever led or wrote. If none did, the drill is only inconclusive, and a scenario without a cut has no larger side. */
+/**
+ * Returns whether any node ever held each exclusive role or accepted a write. Without this a total outage would go unnoticed: it only makes
+ * a drill inconclusive, and a scenario without a cut has no majority side.
+ */
 export function basicsIn({ drill, clusters, stopped }: DrillHistory): readonly Service[] {
   if (stopped) return [];
   const seen = new Map<string, boolean>();
   const note = (what: string, isProvided: boolean) => seen.set(what, seen.get(what) || isProvided);
   for (const timeline of clusters)
     for (const [event, state] of replay(timeline)) {
-      // The fence may be the cause of any refusal.
+      // If the fence blocked something, that could explain any refusal, so conclude nothing.
       if (event.type === 'fence') return [];
       if (event.type === 'write') note('accepts a write', event.outcome === 'acknowledged');
       if (event.type !== 'look') continue;

@@ -17,7 +17,7 @@ const testSkipped = event<string>('test_skipped');
 
 export const isTestFile = (file: string): boolean => file.endsWith('_test.exs');
 
-/** A project that says where its tests are is taken to have some. */
+/** Whether the project has tests. Assumes so if `mix.exs` sets `test_paths` or `test_pattern`. */
 export function hasTests(root: string): boolean {
   const apps = appsPathOf(root);
   if (apps !== undefined) return entriesOf(path.join(root, apps)).some((name) => hasTests(path.join(root, apps, name)));
@@ -26,7 +26,7 @@ export function hasTests(root: string): boolean {
   return entriesOf(directory).length > 0 && readdirSync(directory, { recursive: true, encoding: 'utf8' }).some(isTestFile);
 }
 
-/** `deadline` is a time of `performance.now()`. */
+/** `deadline` is a `performance.now()` timestamp. */
 export async function runTests(options: LabOptions, deadline: number, onOpen: (lab: Lab) => void): Promise<Suite> {
   const lab = await openLab({ ...options, env: { ...options.env, MIX_ENV: 'test' } });
   try {

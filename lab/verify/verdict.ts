@@ -1,11 +1,11 @@
-/** From the results of two versions to the verdict. A pure function. */
+/** Computes the verdict from the results of both versions, without side effects. */
 import { counted } from '../../core/text/words';
 import { drillLosses } from './drill-losses';
 import { raceChanges } from './race-changes';
 import type { Check, Comparison, Failure, Reason, Verdict } from './result';
 import { testChanges } from './test-changes';
 
-/** A drill depends on timing, so one pass shows little. */
+/** A drill must pass this many times, because its result depends on timing. */
 export const drillRuns = 3;
 
 const byGravity: readonly Reason['kind'][] = ['worse', 'not-fixed', 'unknown', 'accepted', 'note'];
@@ -13,7 +13,7 @@ const byGravity: readonly Reason['kind'][] = ['worse', 'not-fixed', 'unknown', '
 interface Context {
   readonly ref: string;
   readonly silenced: ReadonlySet<Failure>;
-  /** Whether some race or drill file has lost a failure. */
+  /** Whether a failure of any race or drill file has been fixed. */
   readonly hasCure: boolean;
 }
 

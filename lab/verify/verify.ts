@@ -31,24 +31,24 @@ export interface VerifyOptions extends LabOptions, Pick<DrillOptions, 'shard' | 
   readonly drill: DrillOptions['overrides'];
   readonly runsTests: boolean;
   readonly readsCache: boolean;
-  /** The file of this bundle. Another build of Netsplit may judge differently. */
+  /** The path of the lab's bundle. Its digest is in the cache key, because another build of Netsplit may judge differently. */
   readonly bundle: string;
-  /** For all parts together. */
+  /** The time budget for all phases together. */
   readonly budgetMs?: number | undefined;
   onEvent(event: VerifyProgress): void;
 }
 
 type PartOptions = Omit<VerifyOptions, 'onEvent'> & { onEvent(event: RaceEvent | DrillProgress): void };
 
-/** Something that runs on both versions. */
+/** One phase of verification, run on both versions: the races, the drills, the tests or the default scenarios. */
 interface Part {
   readonly name: string;
   run(options: PartOptions, onOpen: (lab: Lab) => void): Promise<VersionResults>;
-  /** What its results depend on, besides the commit, the build and the flags of the lab. */
+  /** The phase's own inputs to the cache key, besides the commit, the build and the lab's flags. */
   readonly inputs: unknown;
-  /** Whether these results of the working tree need no comparison. */
+  /** Whether the working tree's results make it unnecessary to run the old commit. */
   suffices?(after: VersionResults): boolean;
-  /** Whether conclusive results for the commit would be the same next time. */
+  /** Whether conclusive results for the old commit may be cached. The default is true. */
   isRepeatable?(): boolean;
 }
 
@@ -95,7 +95,7 @@ class Verification implements Comparison {
     return { ...this.base, ref, before, after, problems, isReused: this.#isReused, stopped: stop?.why };
   }
 
-  /** Each part is chosen when the one before it has run. */
+  /** Yields the phases lazily, because each choice can depend on earlier results. */
   *#parts(): Iterable<Part> {
     const { races, drills, runsTests } = this.options;
     if (races.length > 0) yield this.#races();
@@ -106,7 +106,7 @@ class Verification implements Comparison {
         inputs: [],
         run: async (options, onOpen) => ({ checks: [], tests: await runTests(options, this.#deadline, onOpen) }),
       };
-    // The slowest part cannot change a verdict that takes precedence.
+    // Skip the default scenarios, which are the slowest, if the verdict is already `worse`: they cannot change it.
     if (this.#specs.length > 0 && verdictOf(this).verdict !== 'worse') yield this.#defaults();
   }
 
@@ -139,7 +139,7 @@ class Verification implements Comparison {
         };
         return { checks: await drillChecks('drill', planner, { ...options, overrides }) };
       },
-      // A bug that timing has hidden gets another chance, and the ref of `from` may move.
+      // Do not cache a run without failures, since timing may have hidden the bug, or a drill with `from`, whose ref may move.
       isRepeatable: () => this.before.checks.some(({ status }) => status === 'failed') && !this.#specs.some(({ from }) => from),
     };
   }
@@ -211,7 +211,7 @@ class Verification implements Comparison {
     const { options } = this;
     const text = `${part.name} ${at ? `at ${this.ref}` : 'in the working tree'}`;
     let isAnnounced = false;
-    // Each part opens a lab, which repeats its notices. Those end in a period, and the names of stages do not.
+    // Each phase opens a new lab, so show each notice only once. A notice ends in a period; other messages name a stage.
     const progress = (message: string) => {
       if (!message.endsWith('.')) options.status?.(message.replace(this.base.commit, this.ref));
       else if (!this.#notices.has(message)) options.progress?.(message);

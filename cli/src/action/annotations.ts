@@ -8,7 +8,7 @@ export function annotationsOf(results: readonly Result[], warning: string | unde
   const problems = results.flatMap(({ command, status, problem }) =>
     status === 2 ? annotation('error', `netsplit ${command.name} could not run, or could not tell.\n${problem}`) : [],
   );
-  // The commands take turns, so that many findings of `check` do not hide a failed drill.
+  // Interleave the commands' annotations, so that many findings of `check` do not crowd out a failed drill.
   const findings = results
     .flatMap(({ report }) => [...report('github').split('\n').filter(Boolean).entries()])
     .sort(([a], [b]) => a - b)

@@ -1,4 +1,4 @@
-/** The commit that a run compares with. */
+/** Finds the base commit for `--changed-since`, from the action's input or the workflow's event. */
 import { readFileSync } from 'node:fs';
 import { Failure } from '../failure';
 import { CheckoutFailure, fetchFiles, fetchMergeBase, fetchSubmodules, parentsOfHead, requireCheckout } from './checkout';
@@ -48,14 +48,14 @@ function referenceOfEvent(directory: string): string | undefined {
   switch (variable('GITHUB_EVENT_NAME')) {
     case 'pull_request': {
       requireCheckout(directory);
-      // The merge commit can be on a newer base than the event names.
+      // Prefer the merge commit's first parent: it can be newer than the base in the event payload.
       const [base, merged] = parentsOfHead(directory);
       return merged === event.pull_request?.head.sha ? base : event.pull_request?.base.sha;
     }
     case 'merge_group':
       return event.merge_group?.base_sha;
     case 'push': {
-      // Not the previous push: the next one would then pass with the finding still there.
+      // Compare with the default branch. Compared with the previous push, a second push would pass with the finding still there.
       const main = event.repository?.default_branch;
       return main && event.ref?.startsWith('refs/heads/') && event.ref !== `refs/heads/${main}` ? `refs/remotes/origin/${main}` : undefined;
     }

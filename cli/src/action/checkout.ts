@@ -1,4 +1,4 @@
-/** The job's clone, which is usually shallow and may have no credentials. */
+/** Fetches missing history into the job's clone, which is usually shallow and may have no credentials. */
 import { spawnSync } from 'node:child_process';
 import path from 'node:path';
 import { Failure } from '../failure';
@@ -6,7 +6,7 @@ import { readPast } from '../git/files-at-commit';
 import { git, runGit } from '../git/run-git';
 import { input, variable } from './runner';
 
-/** Why the clone cannot be compared with a base, and how to check out so that it can. */
+/** Thrown when the clone cannot be compared with a base. `remedy` is advice on how to check out instead. */
 export class CheckoutFailure extends Failure {
   constructor(
     message: string,
@@ -23,13 +23,13 @@ const ask = (directory: string, ...args: readonly string[]) => git(directory, fl
 const commitOf = (directory: string, reference: string) =>
   ask(directory, 'rev-parse', '--verify', '--quiet', '--end-of-options', `${reference}^{commit}`);
 
-/** From the commit's own header: git hides the parents at the edge of a shallow clone. */
+/** Reads the parents from the raw commit object, because git hides them at the boundary of a shallow clone. */
 export function parentsOfHead(directory: string): readonly string[] {
   const [header = ''] = ask(directory, 'cat-file', 'commit', 'HEAD')?.split('\n\n') ?? [];
   return header.match(/(?<=^parent )\w+$/gm) ?? [];
 }
 
-/** A Failure unless git can read the clone. */
+/** Throws a `Failure` unless git is installed and can read the clone. */
 export function requireCheckout(directory: string): void {
   const install = 'Install git before actions/checkout runs';
   if (spawnSync('git', ['--version']).error) throw new CheckoutFailure('git is not installed.', install);
@@ -40,7 +40,7 @@ export function requireCheckout(directory: string): void {
   throw new Failure(`git cannot read the repository (${message}).`);
 }
 
-/** Fetches as much history as the merge base of `reference` and HEAD needs. A Failure if there is none. */
+/** Returns the merge base of `reference` and HEAD, fetching history as needed. Throws a `Failure` if there is none. */
 export function fetchMergeBase(directory: string, reference: string): string {
   const head = commitOf(directory, 'HEAD') ?? 'HEAD';
   const baseWith = (other: string) => {
@@ -50,16 +50,16 @@ export function fetchMergeBase(directory: string, reference: string): string {
   const known = baseWith(reference);
   if (known) return known;
 
-  // A server knows `main`, but not `main~2`.
+  // Strip the revision suffix: `main` can be fetched, but `main~2` cannot.
   const [name = ''] = reference.split(/[~^]/, 1);
   const remote = name.replace(/^(?:refs\/remotes\/)?origin\//, 'refs/heads/');
   const isHead = name === 'HEAD' || name === '@';
   if (!isHead && (/^[-+]/.test(remote) || ask(directory, 'check-ref-format', '--allow-onelevel', remote) === undefined))
     throw new Failure('it is no branch, tag or commit.');
-  // Nor does it know a short hash, which is looked for in the history of HEAD.
+  // A short hash cannot be fetched, so it is looked up in the history of HEAD.
   const isShortHash = /^[\da-f]{4,39}$/i.test(name) && !online(directory, ['ls-remote', 'origin', name]).trim();
   const [wanted, fetched] = isHead || isShortHash ? [[], reference] : [[remote], `FETCH_HEAD${reference.slice(name.length)}`];
-  // A depth below the present one would take history away from later steps.
+  // Only ever deepen the clone: a smaller `--depth` would remove history that later steps may need.
   const present = Number(ask(directory, 'rev-list', '--count', head));
   for (const depth of [...[1, 50, 1000].map((more) => `--depth=${present + more}`), '--unshallow']) {
     if (isShallow(directory)) fetch(directory, [depth, 'origin', ...wanted, head]);
@@ -72,12 +72,12 @@ export function fetchMergeBase(directory: string, reference: string): string {
   throw new Failure(isShortHash ? 'the history of HEAD has no such commit. Give the full hash.' : 'there is no such commit.');
 }
 
-/** Fetches what a partial clone lacks of the files at `base`. The commands have no token, and fetch nothing. */
+/** In a partial clone, fetches the missing trees and blobs of `base`. The commands that run later have no token, and fetch nothing. */
 export function fetchFiles(directory: string, base: string): void {
   if (!ask(directory, 'config', '--get-regexp', '^(extensions\\.partialclone|remote\\..*\\.promisor)$')) return;
   const remedy = 'Check out without `filter` and `sparse-checkout`';
   online(directory, ['ls-tree', '-r', '-d', '--full-tree', base], remedy);
-  // To count lines, git fetches all files that differ, in one request.
+  // `--shortstat` makes git fetch every blob that differs, in one request.
   online(directory, ['diff-tree', '-r', '--shortstat', '--no-renames', '--no-ext-diff', '--no-textconv', base, 'HEAD'], remedy);
 }
 
@@ -119,7 +119,10 @@ function online(directory: string, args: readonly string[], remedy = 'Check out 
   return stdout;
 }
 
-/** As variables, the token is in no file and on no command line. Git sends it only to the workflow's own server. */
+/**
+ * Returns environment variables that give git the token, which keeps it out of files and command lines. Git sends it only to the workflow's
+ * own server.
+ */
 function credentials(directory: string): Readonly<Record<string, string>> {
   const server = `${variable('GITHUB_SERVER_URL')}/`;
   const isPersisted = /^authorization:/im.test(ask(directory, 'config', '--get-urlmatch', 'http.extraheader', server) ?? '');

@@ -1,4 +1,4 @@
-/** Runs one command of the command line, once, for all its reports. */
+/** Runs one `netsplit` command as a child process, which writes all report formats in a single run. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, readFileSync } from 'node:fs';
@@ -13,9 +13,9 @@ const extensions = { github: 'annotations', markdown: 'md', pretty: 'txt', sarif
 export interface Result {
   readonly command: Planned;
   readonly status: ExitStatus;
-  /** With status 2: the end of what it wrote to stderr. */
+  /** The tail of the command's stderr if the status is 2, otherwise empty. */
   readonly problem: string;
-  /** Empty if it was not written. */
+  /** Returns the report in this format, or '' if the command did not write it. */
   report(format: keyof typeof extensions): string;
 }
 
@@ -39,7 +39,7 @@ export async function execute(command: Planned, { cwd, reports }: Plan, cancelle
     stdio: ['ignore', 'pipe', 'pipe'],
   });
   cancelled.addEventListener('abort', () => child.kill('SIGINT'));
-  // The runner reads two streams in no fixed order, so stderr could arrive after it obeys commands again.
+  // Send stderr to stdout too. The runner reads the two in no fixed order, so stderr could arrive after workflow commands are re-enabled.
   for (const stream of [child.stdout, child.stderr]) stream.setEncoding('utf8').pipe(process.stdout, { end: false });
   let notes = '';
   child.stderr.on('data', (text: string) => (notes = (notes + text).slice(-3000)));
@@ -47,7 +47,7 @@ export async function execute(command: Planned, { cwd, reports }: Plan, cancelle
 
   const report: Result['report'] = (format) =>
     existsSync(fileOf(extensions[format])) ? readFileSync(fileOf(extensions[format]), 'utf8') : '';
-  // Node exits with 1 when it crashes, and `--help` with 0: neither is a verdict.
+  // Trust the exit code only if there is a report: Node also exits with 1 when it crashes, and `--help` with 0.
   if ((code === 0 || code === 1) && existsSync(fileOf(extensions.sarif))) return { command, status: code, problem: '', report };
   const ending = code === 2 ? '' : `It exited with ${signal ?? code}, without a complete report.`;
   return { command, status: 2, problem: stripVTControlCharacters(notes + ending).trim(), report };

@@ -38,9 +38,9 @@ export function readInputs(textOf: (input: string) => string): Inputs {
       throw error instanceof Failure ? new Failure(`The input \`${input}\`: ${error.message}`) : error;
     }
   };
-  // GitHub's expressions ignore case too.
+  // Case-insensitive, like comparisons in GitHub's expressions.
   const isOn = (input: string) => read(input, (text) => asChoice(text.toLowerCase(), ['true', 'false'], 'it') === 'true');
-  // Only action.yml uses this one, and would take a wrong value for `false`.
+  // Only validate `cache`: action.yml reads it, and would treat an invalid value as `false`.
   isOn('cache');
   const commands = names.filter(isOn).map((name) => ({ name, parsed: read(`${name}-args`, (text) => argumentsOf(name, text)) }));
   if (commands.length === 0) throw new Failure('Nothing to run. Set the input `check`, `race` or `drill` to true.');

@@ -12,9 +12,9 @@ const flag = 'the checkout';
 const quoted = (value: string): string => `"${value.replace(/["\\]/g, '\\$&').replaceAll('\n', '\\n')}"`;
 
 /**
- * Makes git trust the checkout that holds `cwd`, in this process. Returns the variables that do so for another; none if git does not refuse it.
- *
- * The setting is in a file: git before 2.38 ignores it in `GIT_CONFIG_COUNT`, and the lab's local clones do so in any version.
+ * Makes git trust the checkout that contains `cwd`, in this process. Returns the environment variables that do the same for another
+ * process, or none if git already trusts it.
+ * The setting goes in a file: git before 2.38 ignores it in `GIT_CONFIG_COUNT`, and the lab's local clones do so in any version.
  */
 export function trustCheckout(cwd: string, workspace: string, temporary: string): Readonly<Record<string, string>> {
   const [inner, outer] = [realpathSync.native(cwd), realpathSync.native(workspace)];
@@ -40,7 +40,7 @@ function isRefused(root: string): boolean {
 }
 
 function trustWithSubmodules(root: string, file: string): void {
-  // As the source of a fetch or clone, a repository goes by its `.git`.
+  // Trust `.git` too: git checks that path when the repository is the source of a fetch or clone.
   const trust = (folder: string) =>
     appendFileSync(file, `[safe]\ndirectory = ${quoted(folder)}\ndirectory = ${quoted(path.join(folder, '.git'))}\n`);
   trust(root);

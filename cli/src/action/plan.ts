@@ -1,4 +1,4 @@
-/** Inputs and event → the commands to run, and what to cache. */
+/** Decides, from the action's inputs and the workflow's event, which commands to run and which folders to cache. */
 import { existsSync, mkdirSync, mkdtempSync, statSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { digestOf } from '../cache/digest';
@@ -13,17 +13,17 @@ export interface Planned {
   readonly name: CommandName;
   readonly args: readonly string[];
   readonly env: Readonly<Record<string, string>>;
-  /** The commit that it compares with. */
+  /** The base commit for `--changed-since`. Undefined to cover the whole project. */
   readonly since: string | undefined;
   /** Empty, or `I/N`. */
   readonly shard: string;
-  /** Code scanning replaces the alerts of one category with each upload. */
+  /** The SARIF category. Each upload to code scanning replaces the alerts of its category. */
   readonly category: string;
 }
 
 export interface Plan {
   readonly cwd: string;
-  /** `cwd` from the workspace; empty if they are the same. */
+  /** `cwd` relative to the workspace; empty if they are the same. */
   readonly folder: string;
   readonly reports: string;
   readonly commands: readonly Planned[];
@@ -44,7 +44,7 @@ export function writePlan(): void {
   const folder = path.relative(workspace, cwd);
   const gitEnv = trustCheckout(cwd, workspace, temporary);
   const { commit, warning } = findBase(inputs.commands.some(compares) ? inputs.changedSince : 'none', cwd);
-  // On a self-hosted runner, the user's cache folder has other repositories' findings too.
+  // Give `check` its own cache folder: on a self-hosted runner, the user's also contains other repositories' findings.
   const checkEnv = { XDG_CACHE_HOME: path.join(temporary, `netsplit-cache-${digestOf(folder)}`) };
   const commands = inputs.commands.map((command): Planned => {
     const { name, parsed } = command;
@@ -65,12 +65,12 @@ export function writePlan(): void {
   const file = `${reports}.json`;
   writeFileSync(file, JSON.stringify({ cwd, folder, reports, commands, warning } satisfies Plan));
 
-  // Not the lab's builds: they hold copies of ignored files such as `.env`, and a fork's pull request can read a cache.
+  // Cache only the lab's agents. Its builds contain copies of ignored files such as `.env`, and a fork's pull request can read a cache.
   const agents = path.join(folderOf(process.env), 'lab/agents');
   const cached = new Set(commands.map(({ name }) => (name === 'check' ? checkEnv.XDG_CACHE_HOME : agents)));
   for (const place of cached) createCacheFolder(place);
   const identity = digestOf(path.basename(variable('NETSPLIT_BUILD')), variable('GITHUB_JOB'), ...commands.map(({ category }) => category));
-  // Shards start together, and actions/cache warns in each that loses the race for a key.
+  // Only the first shard saves the build: shards start together, and actions/cache warns in each that finds the key taken.
   const savesBuild = inputs.shard === '' || inputs.shard.startsWith('1/');
   setOutputs({
     file,
@@ -80,7 +80,7 @@ export function writePlan(): void {
   });
 }
 
-/** actions/cache warns if it finds nothing to save, as after a shard that had nothing to run. */
+/** Creates the folder in advance, because actions/cache warns if it finds nothing to save, as after a shard with nothing to run. */
 function createCacheFolder(folder: string): void {
   try {
     mkdirSync(folder, { recursive: true, mode: 0o700 });

@@ -30,7 +30,10 @@ export async function runPlan(plan: Plan): Promise<void> {
   });
 }
 
-/** Returns the path, or nothing. A command with status 2 is left out: an upload would close the alerts that it did not get to. */
+/**
+ * Merges the commands' SARIF reports and returns the path, or '' if there are none. Skips a command with status 2: uploading its incomplete
+ * report would close alerts that it never checked.
+ */
 function writeSarif(results: readonly Result[], reports: string): string {
   const logs = results.flatMap(({ command, status, report }) => {
     if (status === 2) return [];

@@ -1,4 +1,4 @@
-/** How a step talks to GitHub's runner. */
+/** The interface to the GitHub Actions runner: inputs, outputs, the job summary and workflow commands. */
 import { randomUUID } from 'node:crypto';
 import { appendFileSync } from 'node:fs';
 import { Failure } from '../failure';
@@ -21,7 +21,7 @@ export const addSummary = (markdown: string): void => appendFileSync(variable('G
 
 export const annotation = (level: 'error' | 'warning', message: string): string => `::${level} title=netsplit::${escapeData(message)}`;
 
-/** The runner obeys no workflow command in what `work` prints: that is source code, file names and the application's output. */
+/** Disables workflow commands while `work` runs, because it prints source code, file names and the application's output. */
 export async function asPlainLog<T>(work: () => Promise<T>): Promise<T> {
   const token = randomUUID();
   console.log(`::stop-commands::${token}`);

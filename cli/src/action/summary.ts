@@ -1,4 +1,4 @@
-/** The job summary. GitHub drops one of more than 1 MiB, so each table and report has a share of that. */
+/** Renders the job summary. GitHub drops a summary over 1 MiB, so each table and report is truncated to a part of that. */
 import { codeSpan, fenced, proseMarkdown } from '../../../core/text/markdown';
 import { counted } from '../../../core/text/words';
 import type { Result } from './execute';
@@ -37,7 +37,7 @@ function sectionOf({ command: { name, since, shard }, status, problem, report }:
   ];
 }
 
-/** Leaves out whole lines, but not the last one, which has the totals. */
+/** Drops whole lines to fit `maxSectionBytes`. Always keeps the last line, which has the totals. */
 function shortened(text: string, keep: 'start' | 'end' = 'start'): string {
   const lines = text.trimEnd().split('\n');
   const last = lines.pop()?.slice(0, 2000);

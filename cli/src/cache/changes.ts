@@ -1,11 +1,11 @@
-/** How a project differs from what its cache was written for. */
+/** Finds the changes to a project since its cache was written. */
 
 import { hasMacro, type Macros, type Use } from '../../../core/analysis/sources/macros';
 import type { SourceFile, Sources } from '../../../core/analysis/sources/project-sources';
 import { nothingStored, type Stored } from './stored';
 
 export interface Changes {
-  /** What is left of the cache: nothing if a `use` brings something else, and no result if a manifest has changed. */
+  /** The usable part of the cache: empty if a `use` now expands differently, and without results if a manifest has changed. */
   readonly stored: Stored;
   /** The Elixir files that are new, different or gone. */
   readonly paths: ReadonlySet<string>;
@@ -15,7 +15,7 @@ export interface Changes {
 export interface Snapshot {
   readonly sources: Sources;
   readonly files: ReadonlyMap<string, SourceFile>;
-  /** Of the Elixir files, by path. */
+  /** The digest of each Elixir file, by path. */
   readonly digests: ReadonlyMap<string, string>;
   readonly manifests: string;
 }

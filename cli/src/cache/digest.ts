@@ -1,8 +1,8 @@
-/** Digests of files, and hashes of answers. */
+/** SHA-256 digests for file contents, and a fast hash for the answers to recorded queries. */
 import { createHash } from 'node:crypto';
 import { step } from '../../../core/elixir/step-budget';
 
-/** 128 bits. */
+/** In hex digits, so 128 bits. */
 export const digestLength = 32;
 
 export function digestOf(...parts: readonly (string | Uint8Array)[]): string {
@@ -11,13 +11,16 @@ export function digestOf(...parts: readonly (string | Uint8Array)[]): string {
   return hash.digest('hex').slice(0, digestLength);
 }
 
-/** 64 bits. One is only ever compared with that of the earlier answer to the same question. */
+/** A 64-bit hash. That suffices, because it is only compared with the hash of the previous answer to the same query. */
 export type Hash = readonly [number, number];
 
-/** The hash in the making. `hashOf` is not re-entered: it reads only data. */
+/** The running state of `hashOf`. Module state is safe here: `hashOf` only reads data, so it is never re-entered. */
 let [high, low] = [0, 0];
 
-/** Of plain data, by its content. A run has tens of thousands of small answers, for which serialising and SHA-256 take several times as long. */
+/**
+ * Hashes plain data by content. A run hashes tens of thousands of small values, for which serialising and SHA-256 take several times as
+ * long.
+ */
 export function hashOf(data: unknown): Hash {
   high = 0x6a09e667;
   low = 0x3c6ef372;
@@ -25,7 +28,10 @@ export function hashOf(data: unknown): Hash {
   return [high, low];
 }
 
-/** Mixes in a head, which is negative so that no character is taken for one, and the text. The loop calls nothing, since `check` runs without inlining. */
+/**
+ * Mixes a header (kind and size) and then the text into the hash. The header is negative, so it cannot equal a character code. The loop
+ * calls no helper, because `check` runs with V8's inlining off.
+ */
 function mix(kind: number, size: number, text: string): void {
   let a = high;
   let b = low;

@@ -1,9 +1,9 @@
-/** Derived data as bytes. What was decoded is not encoded again. */
+/** Serialises derived data. A decoded object remembers its bytes, so it is not serialised again. */
 import { deserialize, serialize } from 'node:v8';
 
 const encodings = new WeakMap<object, Uint8Array>();
 
-/** Throws unless the data is plain. */
+/** Throws if V8 cannot serialise the data, for example if it contains a function. */
 export const encode = (data: unknown): Uint8Array => encodings.get(data as object) ?? serialize(data);
 
 export function decode(bytes: Uint8Array): unknown {

@@ -1,4 +1,4 @@
-/** A file for each project in the user's cache folder. One that is damaged, or that another build wrote, counts as missing. */
+/** Stores one cache file per project in the user's cache folder. A file that is corrupt, or from another build, counts as missing. */
 import { mkdirSync, readFileSync, realpathSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { DefaultSerializer, deserialize } from 'node:v8';
@@ -9,18 +9,18 @@ import { digestLength, digestOf } from './digest';
 import type { Stored } from './stored';
 import { folderOf, removeOldest } from './user-folder';
 
-/** None throws: a home that is missing, full or read-only only means that the work is done again. */
+/** No method throws: a missing, full or read-only home directory only causes cache misses. */
 export interface CacheFiles {
   read(key: string): Stored | undefined;
-  /** Replaces the file in one step, so of two runs at once the last one wins. */
+  /** Replaces the file atomically. With concurrent runs, the last write wins. */
   write(key: string, stored: Stored): void;
-  /** Removes the oldest files of other projects than those of this run, which may be more than are otherwise kept. */
+  /** Removes the oldest cache files. Keeps all that this run used, even beyond the usual limit. */
   evict(): void;
 }
 
 const maxSize = 256 * 1024 * 1024;
 
-/** Folders that earlier versions filled. */
+/** Cache folders of earlier versions, which are deleted. */
 const formerFolders = ['runs', 'summaries'];
 
 export function openCacheFiles({ env, program }: Pick<Host, 'env' | 'program'>): CacheFiles {
@@ -60,13 +60,16 @@ export function openCacheFiles({ env, program }: Pick<Host, 'env' | 'program'>):
       try {
         if (written !== undefined) removeOldest(written, new RegExp(`^[0-9a-f]{${digestLength}}$`), used);
       } catch {
-        // Another run is removing them.
+        // A concurrent run may be removing the same files.
       }
     },
   };
 }
 
-/** Leaves so many bytes free at the start. Putting them there later would copy the whole, at the moment when a run holds the most memory. */
+/**
+ * Serialises the cache after `free` bytes reserved for the checksum. Prepending it later would copy the whole buffer at the peak of memory
+ * use.
+ */
 function serializeAfter(free: number, stored: Stored): Buffer {
   const serializer = new DefaultSerializer();
   serializer.writeRawBytes(Buffer.alloc(free));

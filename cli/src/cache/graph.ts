@@ -1,16 +1,21 @@
-/** Reads as they are stored: numbers in one array. A project has tens of thousands, and a run looks into few, so none becomes an object before that. */
+/**
+ * The cache's dependency graph: the reads that each result made, packed into one integer array. A project has tens of thousands and a run
+ * inspects few, so they are decoded on demand.
+ */
 
 import type { FileRead, Read, SearchRead } from '../../../core/incremental/reads';
 import type { Hash } from './digest';
 
-/** A stored read is the index of its first cell. */
+/** Identifies a stored read by the index of its first cell in `Graph.cells`. */
 export type ReadId = number;
 
 export interface Graph {
   readonly strings: readonly string[];
   /**
-   * Of each read: its kind, how many cells follow, and these. A file read has its path, question and argument as indexes of strings, and the hash of
-   * its answer; a search has its name, its argument and the paths; a list has reads.
+   * Each read is encoded as its kind, the length of its payload, and the payload. Strings are indexes into `strings`. The payloads:
+   * - file read: path, question, argument, and the two halves of the answer's hash
+   * - search: name, argument, and the matching paths
+   * - list: the ids of its reads
    */
   readonly cells: Int32Array;
   readonly searches: readonly ReadId[];
@@ -22,7 +27,7 @@ const [fileKind, searchKind, listKind] = [0, 1, 2];
 
 const cellsOf = ({ cells }: Graph, id: ReadId): Int32Array => cells.subarray(id + 2, id + 2 + (cells[id + 1] as number));
 
-/** Undefined unless it is a file read. */
+/** Returns the path of a file read, or undefined for another kind of read. */
 export function pathAt({ cells, strings }: Graph, id: ReadId): string | undefined {
   return cells[id] === fileKind ? strings[cells[id + 2] as number] : undefined;
 }
@@ -38,11 +43,11 @@ export function searchAt(graph: Graph, id: ReadId): SearchRead {
   return { search, argument, paths };
 }
 
-/** Undefined unless it is a list. */
+/** Returns the ids in a list of reads, or undefined for another kind of read. */
 export const listAt = (graph: Graph, id: ReadId): Int32Array | undefined => (graph.cells[id] === listKind ? cellsOf(graph, id) : undefined);
 
 export interface GraphWriter {
-  /** Adds a read of this run, or one of the old graph, with all that it stands for. */
+  /** Adds a read of this run, or copies one from the old graph by id, including all nested reads. */
   add(read: Read | ReadId): ReadId;
   finish(): Graph;
 }
@@ -53,7 +58,7 @@ export function writeGraph(old: Graph, answerTo: (read: FileRead) => Hash): Grap
   const searches: ReadId[] = [];
   const strings = new Map<string, number>();
   const added = new Map<Read, ReadId>();
-  /** By old id, one more than the new one. */
+  /** Maps an old id to the new id plus one; 0 means not copied yet. */
   const copied = new Int32Array(old.cells.length);
 
   function indexOf(text: string): number {

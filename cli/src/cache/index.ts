@@ -1,14 +1,14 @@
-/** The cache of `netsplit check`: after an edit only what it can change is computed again. `docs/contributing/analysis.md` says how. */
+/** The incremental cache of `netsplit check`: only results that an edit can affect are recomputed. See `docs/contributing/analysis.md`. */
 import type { CacheFiles } from './files';
 import { createProjectCache, type ProjectCache } from './project';
 import { nothingStored } from './stored';
 
 export interface Cache {
-  /** Of the project at a root; undefined: of the files that belong to none. */
+  /** Returns the cache of the project at `root`. Pass undefined for the files outside any project. */
   of(root: string | undefined): ProjectCache;
-  /** Writes it if something is new, and frees it. */
+  /** Writes the project's cache to disk if it has changed, and releases its memory. */
   save(root: string | undefined): void;
-  /** After the last project. */
+  /** Evicts old cache files. Call it after the last project is saved. */
   close(): void;
 }
 

@@ -1,4 +1,4 @@
-/** Answers for the linter where the cache still holds its result. */
+/** Wraps a linter so that it returns cached results while they are valid. */
 
 import type { Slot } from '../../../core/analysis/sources/source-file';
 import type { LintFinding, LintResult } from '../../../core/lint/linter';
@@ -29,7 +29,7 @@ export function withCache(linter: FileLinter, rules: readonly Rule[], cache: Cac
 
   return {
     candidates: (job) => cached(job, 'candidates', job.settings.identity(), () => linter.candidates(job).map(({ id }) => id)).map(ruleOf),
-    // In a list, because undefined would count as a miss.
+    // The value is wrapped in an array, because a bare undefined would count as a cache miss.
     problemOf: (job, quickly) =>
       cached<readonly [ReadProblem | undefined]>(job, quickly ? 'delimiters' : 'syntax', '', () => [linter.problemOf(job, quickly)])[0],
     needsTree: (job) => linter.needsTree(job) && !findingsFor(job),
@@ -62,7 +62,7 @@ const findingsSlot = (job: LintJob): Slot =>
     [job.settings.identity(), job.offering?.width, job.usesFixes, ...job.candidates.map(({ id }) => id)].join(),
   );
 
-/** Undefined where a rule has failed: that is reported in each run. */
+/** Returns undefined if a rule crashed, so that the result is not cached and every run reports the crash. */
 function toStored({ findings, suppressed, failures }: LintResult): StoredFindings | undefined {
   const plain = ({ rule, suggestions: _, unless: __, ...rest }: LintFinding): StoredFinding => ({ ...rest, rule: rule.id });
   return failures.length > 0 ? undefined : { findings: findings.map(plain), suppressed: suppressed.map(plain) };

@@ -1,4 +1,7 @@
-/** Results about the files of one project, kept between runs with what they read. A result is returned only while all of that still holds. */
+/**
+ * Caches the per-file results of one project between runs, with the reads they depend on. A result is valid only while all its reads give
+ * the same answers.
+ */
 
 import { questionNamed } from '../../../core/analysis/sources/file-queries';
 import { hasMacro } from '../../../core/analysis/sources/macros';
@@ -15,42 +18,47 @@ import type { Result, Stored, StoredFile } from './stored';
 import { createValidation } from './validation';
 
 export interface ProjectCache extends Recorder {
-  /** No earlier run has left a result. */
+  /** Whether there are no results from earlier runs. */
   readonly isEmpty: boolean;
-  /** Undefined unless a result still holds. */
+  /** Returns the cached value, or undefined if it is missing or stale. */
   find<Value>(slot: Slot): Value | undefined;
-  /** Does the work. What `toKeep` makes of its answer, plain data or undefined, is what `find` returns in later runs. */
+  /**
+   * Runs `work` and records its reads. `toKeep` converts the result to the plain data that `find` returns in later runs, or to undefined to
+   * cache nothing.
+   */
   compute<Answer>(slot: Slot, work: () => Answer, toKeep: (answer: Answer) => unknown): Answer;
-  /** What the next run should start with; undefined where that is what this one did. */
+  /** Returns the data to save for the next run, or undefined if the cache file should stay as it is. */
   toStore(): Stored | undefined;
 }
 
 const derivedData = 'derived';
 
-/** Stored as the answer of a file that is missing, and of one that could not answer. No later answer equals the second. */
+/** Sentinel hashes for a read of a missing file, and for a read that failed. No later answer equals the second. */
 const [noFile, unknown]: readonly [Hash, Hash] = [
   [0, 0],
   [0, 1],
 ];
 
 export function createProjectCache(before: Stored): ProjectCache {
-  /** Until a project is attached the files stand alone, and their results read nothing. */
+  /** Replaced by its usable part in `attach`. Until then files are linted in isolation, and their results have no dependencies. */
   let stored = before;
   let snapshot: Snapshot | undefined;
   let changed: ReadonlySet<string> = new Set();
   let validation = createValidation(emptyGraph, changed, new Map(), () => undefined);
   let storedSearches = new Map<string, SearchRead>();
-  /** The project has changed during the run, so nothing is read or written any more. */
+  /** Whether the project has changed during the run, which disables reading and writing the cache. */
   let isEnded = false;
 
   const results = new Map<string, Map<string, Result<Read>>>();
-  /** By question, path and argument. A joined key would be built and hashed anew for each of the many reads. */
+  /**
+   * Interned file reads, by question, path and argument. Nested maps avoid building and hashing a joined key for each of the many reads.
+   */
   const reads = new Map<string, Map<string, Map<string, FileRead>>>();
   const searches = new Map<string, { readonly read: SearchRead; readonly found: readonly SourceFile[] }>();
-  /** What this run has derived, by path and name. */
+  /** The serialised data that this run has derived, by path and by digest of the derive function. */
   const derived = new Map<string, Map<string, Uint8Array>>();
 
-  /** A stored read of derived data can be checked only once this run has met the function that derives it. */
+  /** The derive functions seen in this run, by digest. A stored read of derived data can be validated only once its function is here. */
   const derives = new Map<string, Derive<unknown>>();
   const nameOf = onceFor((derive: Derive<unknown>): string => {
     const name = digestOf(String(derive));
@@ -72,7 +80,7 @@ export function createProjectCache(before: Stored): ProjectCache {
     return derive && hashOf(source.derived(derive));
   }
 
-  /** A file that is too complex for a question, or makes it throw, has no answer. */
+  /** Like `answerTo`, but returns undefined if the query throws or exceeds its budget. */
   function safeAnswerTo(read: FileRead): Hash | undefined {
     let answer: Hash | undefined;
     try {
@@ -90,7 +98,7 @@ export function createProjectCache(before: Stored): ProjectCache {
     noteRead(read);
   }
 
-  /** Of every file that this run has met, by path. */
+  /** The text and digest of every file seen in this run, by path. */
   const met = new Map<string, readonly [text: string, digest: string]>();
   function digestOfText(path: string, text: string): string {
     if (met.get(path)?.[0] !== text) met.set(path, [text, digestOf(text)]);
@@ -98,7 +106,7 @@ export function createProjectCache(before: Stored): ProjectCache {
   }
   const keyOf = ({ path, text, key }: Slot): string => `${digestOfText(path, text)} ${hashOf(key)}`;
 
-  /** The results of this run, and the stored ones that still hold. */
+  /** Returns the results of this run, plus the stored ones that are still valid. */
   function currentResults(): ReadonlyMap<string, ReadonlyMap<string, Result<Read | ReadId>>> {
     const all = new Map<string, Map<string, Result<Read | ReadId>>>(results);
     for (const [path, kinds] of stored.results) {
@@ -163,7 +171,7 @@ export function createProjectCache(before: Stored): ProjectCache {
       try {
         tableAt(derived, source.path).set(name, encode(data));
       } catch {
-        // It is not plain data, so each run derives it.
+        // The data cannot be serialised, so each run derives it again.
       }
       return data;
     },

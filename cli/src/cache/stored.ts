@@ -1,17 +1,17 @@
-/** What the cache of one project holds between runs. */
+/** The format of a project's cache file. */
 
 import type { Use } from '../../../core/analysis/sources/macros';
 import { emptyGraph, type Graph, type ReadId } from './graph';
 
-/** Every result and read in it held for these files. */
+/** Invariant: every result and read is valid for the versions in `files`. */
 export interface Stored {
   /** The Elixir files, by path. */
   readonly files: ReadonlyMap<string, StoredFile>;
-  /** A digest of the other files. Nearly every result depends on them, so their reads are not recorded. */
+  /** A digest of all non-Elixir files. Nearly every result depends on them, so reads of them are not recorded. */
   readonly manifests: string;
-  /** What each `use` brought. Nothing of a file is known without these. */
+  /** The expansion of each `use`, as JSON. All analysis of a file depends on these. */
   readonly uses: readonly (readonly [use: Use, brought: string])[];
-  /** By the path of a file, then by kind. */
+  /** The cached results, by file path and then by kind. */
   readonly results: ReadonlyMap<string, ReadonlyMap<string, Result>>;
   readonly graph: Graph;
 }
@@ -19,12 +19,12 @@ export interface Stored {
 export interface StoredFile {
   readonly digest: string;
   readonly hasMacro: boolean;
-  /** Serialised, by the name of the function that derived it. */
+  /** Serialised derived data, by digest of the function that derived it. */
   readonly derived: ReadonlyMap<string, Uint8Array>;
 }
 
 export interface Result<Read = ReadId> {
-  /** All that it depends on beside `read`. */
+  /** Covers every input of the result other than `read`, such as the file's text and settings. */
   readonly key: string;
   readonly value: unknown;
   readonly read: Read | undefined;

@@ -4,17 +4,17 @@ import { homedir } from 'node:os';
 import path from 'node:path';
 import type { Host } from '../terminal/host';
 
-/** Files of one kind; the oldest goes first. */
+/** The maximum number of cache files of one kind. The oldest are evicted first. */
 const maxEntries = 32;
 
-/** Keeps the newest of the files whose names match, and those that are `inUse`. */
+/** Deletes the files that match `names`, except the newest `maxEntries` and those in `inUse`. */
 export function removeOldest(folder: string, names: RegExp, inUse: ReadonlySet<string> = new Set()): void {
   const files = readdirSync(folder).flatMap((name) => (names.test(name) ? [path.join(folder, name)] : []));
   const newestFirst = files.map((file) => ({ file, written: statSync(file).mtimeMs })).sort((a, b) => b.written - a.written);
   for (const { file } of newestFirst.slice(maxEntries)) if (!inUse.has(path.basename(file))) rmSync(file, { force: true });
 }
 
-/** Where systems keep what can be made again. */
+/** Returns Netsplit's folder in the platform's cache directory. */
 export function folderOf(env: Host['env']): string {
   if (env.XDG_CACHE_HOME && path.isAbsolute(env.XDG_CACHE_HOME)) return path.join(env.XDG_CACHE_HOME, 'netsplit');
   if (process.platform === 'win32' && env.LOCALAPPDATA) return path.join(env.LOCALAPPDATA, 'netsplit');

@@ -1,4 +1,4 @@
-/** Whether stored reads still hold: the files that have changed are asked the same questions again. */
+/** Checks whether stored reads are still valid, by repeating their queries on the changed files. */
 
 import { searchNamed } from '../../../core/analysis/sources/file-queries';
 import type { SourceFile } from '../../../core/analysis/sources/project-sources';
@@ -8,11 +8,11 @@ import { fileReadAt, type Graph, listAt, pathAt, type ReadId, searchAt } from '.
 
 export interface Validation {
   holds(read: ReadId | undefined): boolean;
-  /** More questions can be asked now, so what was in doubt may hold. */
+  /** Forgets which reads could not be checked, so that they are retried. Call it when more queries can be answered. */
   reconsider(): void;
 }
 
-/** `answerTo` returns undefined for a question that cannot be asked yet. */
+/** `answerTo` returns undefined for a query that cannot be answered yet. */
 export function createValidation(
   graph: Graph,
   changed: ReadonlySet<string>,

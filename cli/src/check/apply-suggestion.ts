@@ -1,4 +1,4 @@
-/** `netsplit check --apply-suggestion PATH:LINE`: what the light bulb does in an editor. */
+/** `netsplit check --apply-suggestion PATH:LINE`: the command-line equivalent of an editor's quick fix. */
 import path from 'node:path';
 import type { LintFinding } from '../../../core/lint/linter';
 import { applyEdits } from '../../../core/text/positions';
@@ -16,7 +16,7 @@ import type { Host } from '../terminal/host';
 import { oneLine } from '../terminal/text';
 import { type Change, patchOf } from './patch';
 
-/** Which edit of the line is meant, counted from 1. */
+/** Reads `--choice`, the 1-based index of the edit to apply. */
 export function readChoice(parsed: Parsed): number | undefined {
   return wholeNumber(parsed, 'choice', { most: 9999 });
 }

@@ -1,4 +1,4 @@
-/** Why a line has the findings that it has, or none: for `--why PATH:LINE`. */
+/** `--why PATH:LINE`: explains why a line has its findings, or has none. */
 
 import { type CallSite, callSiteOf, libraryOf, placeOf, stepAt, summaryAround } from '../../../core/analysis/calls/call-graph';
 import { type Entry, entriesOf, entriesOfFunction, lifetimeOf } from '../../../core/analysis/processes/entry-points';
@@ -21,7 +21,7 @@ import { type LintRequest, lintTargets } from '../lint/lint-targets';
 import { documentOf, lineRange } from '../output/report';
 import { nearMissesAt } from './near-misses';
 
-/** `lib/a.ex:12` as a path and a line. */
+/** Parses a location such as `lib/a.ex:12`. */
 export function readLine(value: string, flag = '--why'): { readonly file: string; readonly line: number } {
   const [, file, line] = /^(.+?):(\d{1,9})(?::\d+)?$/.exec(value) ?? [];
   if (file === undefined || Number(line) < 1)
@@ -29,7 +29,7 @@ export function readLine(value: string, flag = '--why'): { readonly file: string
   return { file, line: Number(line) };
 }
 
-/** What each rule says about a line, and what the project has settled where one is silent. `request` has the file as its only target. */
+/** Describes each rule's finding on a line, or the reason that it is not reported. `request` has the file as its only target. */
 export async function explainLine(request: LintRequest, line: number, note: (message: string) => void): Promise<string> {
   let said = 'No rule checks this file: it cannot be read as text.';
   await lintTargets({
@@ -111,7 +111,7 @@ function explain(target: Target, line: number, linted: Linted, { cwd, disk, rule
   ].join('\n');
 }
 
-/** Ways to a line that are listed. */
+/** The maximum number of entry points to list for a line. */
 const mostShown = 5;
 
 function runnerOf(entry: Entry): string {
@@ -125,7 +125,7 @@ function runnerOf(entry: Entry): string {
   return each === undefined ? `Run by ${by}, a callback of ${behaviour}.` : `Run by a process for each ${each}, from ${by}.`;
 }
 
-/** On which nodes the process of a callback runs, and how many of it. */
+/** Returns the places that start or register a callback's process, each with a note on which nodes run it. */
 function startsOf(file: FileFacts, { kind, function: fn }: Entry, project: ProjectFacts | undefined): readonly Related[] {
   if (!project || kind !== 'callback') return [];
   const name = placeOfClusterName(file, project.code, fn.module);

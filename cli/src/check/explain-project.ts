@@ -1,4 +1,4 @@
-/** What is known of a project's cluster, and how: for `--explain-project`. */
+/** `--explain-project`: shows the evidence that a project runs as a cluster. */
 import path from 'node:path';
 import { evidenceOf, signsThatCount } from '../../../core/project/evidence';
 import type { ProjectFacts } from '../../../core/project/project';
@@ -8,7 +8,7 @@ import { lineStarts, positionAt } from '../../../core/text/positions';
 import type { Disk } from '../../../host/disk';
 import { relativePath } from '../files/shown-paths';
 
-/** Each sign of a cluster with its place, and what follows from them for the rules that only matter in one; lines for stderr. */
+/** Returns text for stderr: each sign of a cluster with its location, and the effect on the severity of cluster-only rules. */
 export function explainProject(project: ProjectFacts, declared: boolean | undefined, cwd: string, disk: Disk): string {
   const name = relativePath(cwd, project.root);
   const shown = name === '.' ? 'the project in the working directory' : `the project \`${name}\``;
@@ -48,7 +48,7 @@ function sizes(project: ProjectFacts, place: (at: Place) => string): readonly st
   ];
 }
 
-/** `lib/a.ex:3:5`, from the working directory. */
+/** Formats a location as `lib/a.ex:3:5`, relative to the working directory. */
 function placeOf({ root }: ProjectFacts, at: Place, cwd: string, disk: Disk): string {
   const file = path.resolve(root, at.path);
   const shown = relativePath(cwd, file);

@@ -5,7 +5,7 @@ import { type Expr, statementsOf } from '../../../core/elixir/ir';
 import type { Range } from '../../../core/text/positions';
 
 export interface Mutation {
-  /** The code that may be the protection. */
+  /** The mutated code, which may be what prevents the finding. */
   readonly range: Range;
   /** Completes "It would be reported …". */
   readonly change: string;
@@ -13,7 +13,7 @@ export interface Mutation {
   apply(): string;
 }
 
-/** The nearest to the line come first, and of those the shortest. */
+/** Returns the file's mutations, sorted by distance from the line and then by length. */
 export function mutationsOf({ exprs, text }: FileFacts, line: Range): readonly Mutation[] {
   // Without its only clause a `fn` or `case` does not compile.
   const needed = new Set(
@@ -51,7 +51,7 @@ function weakeningsOf(e: Expr, text: string): readonly Mutation[] {
     return [{ range, change: 'with `>=` in place of `>`', apply: () => `${text.slice(0, range.end)}=${text.slice(range.end + 1)}` }];
   }
   if (e.kind === 'call' && e.name === 'monotonic_time') {
-    // A duration has two readings, so all of the file change together.
+    // A duration subtracts two clock readings, so replace every call in the file at once.
     const apply = () => text.replace(/(System|:erlang)\.monotonic_time/g, '   $1.system_time');
     return [{ range: e.callee, change: 'with `system_time` in place of `monotonic_time`', apply }];
   }
@@ -75,7 +75,7 @@ function quoted(text: string, { start, end }: Range): string {
   return `\`${shown}${shown === code ? '' : ' …'}\``;
 }
 
-/** Statements, clauses, guards, operands, pipeline steps, list items and options. */
+/** Returns the ranges that a mutation may remove: statements, clauses, guards, operands, pipeline steps, list items and options. */
 function partsOf(e: Expr, text: string): readonly Range[] {
   switch (e.kind) {
     case 'clause':
@@ -89,7 +89,7 @@ function partsOf(e: Expr, text: string): readonly Range[] {
       // Removing a binding leaves its variable undefined, which explains nothing.
       return e.body.flatMap(({ kind, range }) => (kind === 'call' && e.body.length > 1 ? range : []));
     case 'list':
-      // Options may protect only together, as `on_conflict:` and `conflict_target:` do.
+      // Also try removing all options at once: some work only together, like `on_conflict:` and `conflict_target:`.
       return [...e.items, ...(e.items.length > 1 && text[e.range.start] !== '[' ? [e] : [])].map(({ range }) => range);
     case 'call':
       return e.piped ? [{ start: text.lastIndexOf('|>', e.callee.start), end: e.range.end }] : [];

@@ -1,6 +1,6 @@
 /**
- * Finds what stopped each rule that came close to a line. Rules need no code for this: each is run again with one condition lifted,
- * or with one piece of the code removed or weakened, until it has a finding there.
+ * Finds out why a rule almost reported a line, but did not. Rules need no code for this: each is run again with one condition lifted, or
+ * with one piece of the code removed or weakened, until it reports the line.
  */
 
 import { depth } from '../../../core/analysis/calls/call-graph';
@@ -36,7 +36,7 @@ export interface Inquiry {
   readonly parsed: readonly string[];
 }
 
-/** A change to the project, and what it means if a rule reports the line after it. */
+/** An experimental change to the project, with the reason to show if a rule then reports the line. */
 interface Trial extends Pick<NearMiss, 'reason' | 'place'> {
   readonly texts: ReadonlyMap<string, string>;
   /** The path under which the file is linted, if not its own. */
@@ -71,7 +71,7 @@ export function nearMissesAt(inquiry: Inquiry): readonly NearMiss[] {
     }
   }
   if (misses.some(({ rule, finding }) => finding && isEnabled(rule, linted.settings))) return misses;
-  // A configuration file names modules such as `Repo` without calling them, so the rules that skipped it were not close.
+  // A configuration file mentions modules such as `Repo` without calling them, so a rule that skipped it is no near miss.
   const skipped = roleOf(file.path) === 'setting' ? [] : close.filter((rule) => !ran.includes(rule));
   const unmatched = [...close.filter((rule) => ran.includes(rule)), ...skipped].filter(isOpen).map((rule) => ({
     rule,
@@ -80,7 +80,9 @@ export function nearMissesAt(inquiry: Inquiry): readonly NearMiss[] {
   return [...misses, ...unmatched];
 }
 
-/** A word of a script may prevent a finding in another file, such as the Dockerfile that runs it, so all new findings count. */
+/**
+ * Removes each word of the line in turn. New findings in any file count: a word in a script may prevent one in the Dockerfile that runs it.
+ */
 function nearMissesInManifest({ linted: { project, settings, text }, line, rules }: Inquiry): readonly NearMiss[] {
   if (!project) return [];
   const findingsWith = (texts: Trial['texts'], asked: readonly Rule[]) =>
@@ -127,7 +129,10 @@ function touches({ range, alsoAt = range, related = [] }: Finding, at: Range): b
   return [range, alsoAt, ...related.flatMap((place) => (place.path ? [] : place.range))].some((each) => overlaps(each, at));
 }
 
-/** Runs a rule alone, enabled, in the strict profile and past its triggers, and names the one of these that made the difference. */
+/**
+ * Checks whether the linter held back a finding: runs the rule alone, enabled, in the strict profile and ignoring its triggers, and returns
+ * which of these made the difference.
+ */
 function stoppedByLinter({ linted, line, ran }: Inquiry, rule: Rule, scope: Range): NearMiss | undefined {
   const { settings, result, gate } = linted;
   const failure = result.failures.find((each) => each.rule === rule);

@@ -1,4 +1,4 @@
-/** The flags of `netsplit check`, and what they ask for. */
+/** The flags of `netsplit check`, its help text, and the options parsed from them. */
 import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { limits } from '../../../core/text/limits';
@@ -73,7 +73,7 @@ export interface Options extends Reporting {
   readonly format: FormatName;
   readonly fixing: Fixing;
   readonly diff: boolean;
-  /** Undefined: as many as are worth it. */
+  /** The number of threads. Undefined to choose automatically. */
   readonly jobs: number | undefined;
   readonly changedSince: string | undefined;
   progress(done: number, total: number): void;
@@ -95,7 +95,7 @@ export function readOptions(parsed: Parsed, host: Host): Options {
   return {
     ...readReporting(parsed, host, 'check'),
     paths: pathsOf(parsed),
-    // The problem matchers of erlef/setup-beam take each concise line for an error, unless it is a warning.
+    // Avoid `concise` on GitHub: the problem matchers of erlef/setup-beam treat each of its lines as an error, unless it is a warning.
     format: formatOf(parsed, formatNames, host.stdout.isTTY || host.env.GITHUB_ACTIONS === 'true' ? 'pretty' : 'concise'),
     fixing: parsed.has('fix') || diff ? (unsafe ? 'unsafe' : 'safe') : 'none',
     diff,
@@ -105,7 +105,7 @@ export function readOptions(parsed: Parsed, host: Host): Options {
   };
 }
 
-/** A place that was copied from a report is no path. */
+/** Rejects an argument such as `lib/a.ex:12`, typically copied from a report, with advice on what to pass instead. */
 function refuseLine(given: string, cwd: string): void {
   const [, file, line] = /^(.+?):(\d{1,9})(?::\d{1,9})?:?$/.exec(given) ?? [];
   if (file === undefined || existsSync(path.resolve(cwd, given)) || !existsSync(path.resolve(cwd, file))) return;

@@ -1,4 +1,4 @@
-/** What `--diff` prints. */
+/** Builds the patches that `--diff` prints. */
 import { FILE_HEADERS_ONLY, formatPatch, structuredPatch } from 'diff';
 import { type Encoding, hasBom, isUtf16 } from '../../../core/text/encoding';
 import type { Host } from '../terminal/host';
@@ -12,7 +12,10 @@ export interface Change {
   readonly encoding: Encoding | undefined;
 }
 
-/** What a terminal shows has no control characters; what `git apply` reads cannot do without those of the code. */
+/**
+ * Returns the patch for one file. On a terminal, control characters are made printable. That would break `git apply`, so piped output omits
+ * such a file, with a note.
+ */
 export function patchOf(fix: Change, host: Host, instead = 'Use `--fix`.'): string {
   if (isUtf16(fix.encoding) && !host.stdout.isTTY) {
     host.note(oneLine(`${fix.target.shown}: left out of the patch, because a patch cannot be applied to a UTF-16 file. ${instead}`));

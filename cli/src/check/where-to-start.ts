@@ -1,4 +1,4 @@
-/** The end of a report that is longer than a screen. */
+/** The footer of a report that is longer than one screen, which points to the finding to start with. */
 import { isWithin } from '../../../host/paths';
 import { relativePath } from '../files/shown-paths';
 import type { Target } from '../lint/find-targets';
@@ -7,7 +7,10 @@ import { oneLine, quoted } from '../terminal/text';
 
 const screenLines = 24;
 
-/** The first finding of the highest severity, and `review` where it has several to rank. Empty if `text` fits on a screen. */
+/**
+ * Names the first finding of the highest severity, and recommends `netsplit review` if a project has several errors or warnings. Returns ''
+ * if `text` fits on one screen.
+ */
 export function whereToStart(text: string, report: Report, targets: readonly Target[]): string {
   const [first, second] = severities.flatMap((severity) => findingsOf(report).filter(({ finding }) => finding.severity === severity));
   if (!first || text.split('\n', screenLines + 1).length <= screenLines) return '';

@@ -52,7 +52,8 @@ async function run(parsed: Parsed, host: Host): Promise<ExitStatus> {
   const since = options.changedSince;
   const past = since === undefined ? undefined : timings.measure('find changes', () => readPast(since, host.cwd, paths));
   const threads = createThreads(path.join(host.bundles, 'parser-thread.js'), parsed.has('timings') ? 1 : options.jobs);
-  // A cache serves one state of a project, and fixes make many. `--why` needs to see which files are parsed.
+  // No cache when fixing: it covers one version of the project, and each fix makes a new one. None for `--why`, which must observe which
+  // files are parsed.
   const cache =
     parsed.has('no-cache') || parsed.has('why') || options.fixing !== 'none' ? undefined : openCache(openCacheFiles(host), host.cwd);
   const run = await openWorkspace(host.cwd, paths, { configuration, timings, past, threads, cache });
@@ -112,7 +113,7 @@ async function run(parsed: Parsed, host: Host): Promise<ExitStatus> {
   return statusOf(report, options.failOn);
 }
 
-/** Standard input in the place of a file; undefined where it is not asked for. */
+/** Reads standard input as the content of `--stdin-filename`. Returns undefined if `-` was not given. */
 async function readInput(parsed: Parsed, host: Host, disk: RunDisk): Promise<PlainTarget | undefined> {
   const name = parsed.value('stdin-filename');
   const asked = parsed.positionals.includes('-');
@@ -157,7 +158,7 @@ function writeFixes(fixes: readonly FixedFile[], host: Host): readonly Note[] {
   return notes;
 }
 
-/** What is left to say once the fixes are written; of the files that could not be written everything that there was. */
+/** Returns the findings that remain after fixing. A file that could not be written keeps all its original findings. */
 function withoutFixes({ before, after }: LintRun, unwritten: readonly Note[]): Findings {
   if (unwritten.length === 0) return after;
   const paths = new Set(unwritten.map((note) => note.path));
@@ -168,7 +169,7 @@ function withoutFixes({ before, after }: LintRun, unwritten: readonly Note[]): F
   };
 }
 
-/** Tells of every project that a target belongs to, and of the targets that belong to none. */
+/** Prints `--explain-project` for each project that contains a target, and counts the targets outside any project. */
 async function explainProjects(targets: readonly Target[], { workspace, disk }: RunWorkspace, host: Host): Promise<void> {
   for (const root of new Set(targets.map(({ settings }) => settings.root))) {
     const own = targets.filter(({ settings }) => settings.root === root).map(({ file }) => file);

@@ -1,13 +1,13 @@
-/** What a command is. */
+/** The interface that every `netsplit` subcommand implements. */
 import { type Flags, type Parsed, parseArguments } from '../options/arguments';
 import type { ExitStatus, Host } from '../terminal/host';
 
 export interface Command {
   readonly summary: string;
-  /** What `--help` shows. */
+  /** The text that `--help` prints. */
   readonly help: string;
   readonly flags: Flags;
-  /** Runs with the arguments that follow the command's name. A Failure ends it with status 2. */
+  /** Runs the command with the arguments after its name. A thrown `Failure` makes the process exit with status 2. */
   run(args: readonly string[], host: Host): Promise<ExitStatus>;
 }
 
@@ -15,7 +15,7 @@ export interface Definition extends Pick<Command, 'summary' | 'help' | 'flags'> 
   run(parsed: Parsed, host: Host): Promise<ExitStatus>;
 }
 
-/** A command that parses its flags, and answers `--help`. */
+/** Wraps `run` with flag parsing and the handling of `--help`. */
 export function defineCommand({ summary, help, flags, run }: Definition): Command {
   return {
     summary,

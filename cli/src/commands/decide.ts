@@ -1,4 +1,4 @@
-/** `netsplit decide`: how one thing that a cluster keeps or runs should replicate. */
+/** `netsplit decide`: the design wizard, which recommends how one component of a cluster should be replicated. */
 
 import { existsSync } from 'node:fs';
 import path from 'node:path';
@@ -111,17 +111,17 @@ async function run(parsed: Parsed, host: Host): Promise<ExitStatus> {
     host.note(`the answer \`${id}\` has no effect on this recommendation.`);
   if (host.stdout.isTTY && format === 'text' && !design && directory === undefined && first.verbatim === undefined)
     host.stdout.write(ending(first, [...parsed.args, ...(given ? [] : repliesAsFlags(first.decision.situation, known))], parsed, host));
-  // Last, so that a decision that took many answers is kept whatever becomes of the code.
+  // Write the code last, so that a failure there does not lose a decision that took many answers.
   if (directory === undefined) return 0;
   const created = new Set<string>();
   await writeCode(first.code, directory, host, parsed.has('apply'), created);
-  // Each builds on the files that those before it wrote.
+  // Read the project again for each decision, so that its code builds on the files written so far.
   for (const { decision } of others)
     await writeCode(offeredCode(decision, await mixProjectAt(root)), directory, host, parsed.has('apply'), created);
   return 0;
 }
 
-/** A terminal shows the end of the report: the decision again, and the command that writes its code. */
+/** Returns a footer that repeats the decision and gives the next step, because a terminal shows only the end of a long report. */
 function ending({ decision, selected, code }: Report, args: readonly string[], parsed: Parsed, { stdout, env }: Host): string {
   const command = [...args, '--code', parsed.value('project') ?? '.', '--apply'].map(quoted).join(' ');
   const next = isUndecided(decision)
@@ -132,7 +132,7 @@ function ending({ decision, selected, code }: Report, args: readonly string[], p
   return `\n${coloursFor(stdout, env).bold(printableLines(`Decision: ${selected.sentence}`))}\n${asTyped(printableLines(next), env)}\n`;
 }
 
-/** The code depends on the replies, so the command that writes it repeats them. */
+/** Converts the interactive answers to flags, so that the suggested command generates the same code without asking again. */
 function repliesAsFlags(situation: Situation, known: Situation): readonly string[] {
   const replied = furtherQuestions.filter(({ id }) => known[id] === undefined && (situation[id] ?? unknown) !== unknown);
   return ['--kind', String(situation.kind), ...replied.flatMap(({ id }) => ['--set', `${id}=${situation[id]}`])];
@@ -151,7 +151,7 @@ function setIn(parsed: Parsed): Situation {
   return Object.fromEntries(entries);
 }
 
-/** The folder of the project. Generated code edits the files that it was made for, so it goes nowhere else. */
+/** Returns the project's folder. `--code` must match `--project`, because the generated code edits that project's files. */
 function rootIn(parsed: Parsed, { cwd }: Host): string {
   const [project, code] = [parsed.value('project'), parsed.value('code')];
   const root = path.resolve(cwd, project ?? code ?? '');
@@ -168,7 +168,7 @@ function nameIn(parsed: Parsed): Situation {
   return read ? { name: String(read.value) } : {};
 }
 
-/** What flags and files say; undefined where it has to be asked. */
+/** Returns the answers from `--answers` and `--kind`, or undefined if they must be asked interactively. */
 function givenIn(parsed: Parsed, host: Host): GivenAnswers | undefined {
   const file = parsed.value('answers');
   const given: GivenAnswers = file === undefined ? { situations: [{}] } : answersIn(file, host.cwd);
@@ -189,7 +189,7 @@ function givenIn(parsed: Parsed, host: Host): GivenAnswers | undefined {
   throw new Failure('no use case given. Use `--kind KIND` or `--answers FILE`, or run the command in a terminal.');
 }
 
-/** The answers with the name, and with the option that `--option` picks. */
+/** Adds `--name` and `--option` to the answers. Throws a `Failure` for an invalid option. */
 function withFlags(answers: Situation, named: Situation, option: string | undefined): Situation {
   const situation = { ...answers, ...named, ...(option !== undefined && { option }) };
   const expected = optionError(situation);
@@ -200,7 +200,7 @@ function withFlags(answers: Situation, named: Situation, option: string | undefi
 
 type Format = (typeof formatNames)[number];
 
-/** The decisions of a design of answers format 1, laid out as that format's release did. */
+/** Renders the decisions from a version 1 answers file, in the layout of the release that used that version. */
 function renderedDesign(design: Format1, reports: readonly Report[], format: Format, host: Host): string {
   const each = (title: (report: Report) => string) =>
     reports.map((one) => printableLines(title(one)) + rendered(one, format, host)).join('\n');
@@ -229,7 +229,7 @@ function rendered(report: Report, format: Format, host: Host): string {
   }
 }
 
-/** Markdown as it is read in a terminal: without the marks that only a renderer needs. */
+/** Renders Markdown for a terminal: removes backslash escapes, and shows a leading `**title**` in bold. */
 function textOf(markdown: string, colours: Colours): string {
   const literal = (line: string): string => line.replace(/\\([\\`*_[\]<>#|~&])/g, '$1');
   return highlighted(markdown, colours, (line) => literal(line.replace(/^\*\*(.*?)\*\*/, (_, title: string) => colours.bold(title))));

@@ -1,4 +1,4 @@
-/** Which command the arguments name, and what is said where they name none. */
+/** Runs the command that the first argument names, or reports a missing or unknown command. */
 import { didYouMean } from '../../../core/text/nearest';
 import { Failure } from '../failure';
 import { readTool } from '../output/tool-info';
@@ -6,7 +6,7 @@ import type { ExitStatus, Host } from '../terminal/host';
 import type { Command } from './command';
 import { commands, help } from './index';
 
-/** What other tools call a command. */
+/** Maps other tools' command names to Netsplit's, for "Did you mean …?". */
 const usualNames: ReadonlyMap<string, string> = new Map([
   ['lint', 'check'],
   ['analyze', 'check'],

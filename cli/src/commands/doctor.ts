@@ -22,7 +22,7 @@ import type { ExitStatus, Host } from '../terminal/host';
 import { asTyped, printableLines } from '../terminal/text';
 import { defineCommand } from './command';
 
-/** A log that shows a fault often allows only possible causes. */
+/** Fail even on `info`: a log that shows a real fault often supports only "possible" causes, which have that severity. */
 const failOn = 'info';
 
 const ownFlags: Flags = {
@@ -107,7 +107,7 @@ async function run(parsed: Parsed, host: Host): Promise<ExitStatus> {
         const text = diagnosisText(withShownPaths(left, shown), colours, parsed.has('all'), report.conclusion);
         return host.stdout.isTTY ? asTyped(text, host.env) : text;
       },
-      // JSON escapes the control characters below the space, but not the others.
+      // `JSON.stringify` escapes only the control characters below U+0020, so `printableLines` handles the rest.
       json(report) {
         const { version, ...rest } = jsonReport(report);
         return `${printableLines(JSON.stringify({ version, ...diagnosis, ...rest }, null, 2))}\n`;
@@ -118,7 +118,7 @@ async function run(parsed: Parsed, host: Host): Promise<ExitStatus> {
   return status;
 }
 
-/** The only argument may be a directory of a project. Otherwise all are logs. */
+/** Treats a single directory argument as the project. Otherwise every argument is a log. */
 function inputsOf(parsed: Parsed, cwd: string): { readonly directory: string | undefined; readonly logs: readonly string[] } {
   refuseTogether(parsed, 'no-project', ['project', 'config']);
   const logs = [...new Set(parsed.positionals)];
@@ -129,7 +129,7 @@ function inputsOf(parsed: Parsed, cwd: string): { readonly directory: string | u
   return isAlone && isDirectory(first, cwd) ? { directory: first, logs: [] } : { directory: parsed.value('project'), logs };
 }
 
-/** Logs need no project, unless one is named. */
+/** Opens the project to diagnose. A missing project is an error only with `--project` or `isNeeded`; otherwise returns undefined. */
 async function findProject(
   parsed: Parsed,
   given: string | undefined,
@@ -159,7 +159,7 @@ async function readLogs(files: readonly string[], parsed: Parsed, host: Host): P
     if (isTyped) host.note('reading from the terminal: paste the log, then press Ctrl-D on an empty line.');
     reader.open(isStdin ? undefined : file);
     const source = isStdin ? host.stdin : bytesOfFile(path.resolve(host.cwd, file));
-    // Nothing is shown before the first byte: the program that fills the pipe may be asking for a password.
+    // Show no progress before the first byte: the program that feeds the pipe may be prompting for a password.
     const bytes = isTyped ? source : metered(source, (total) => show(`Reading ${shown}, ${(total / 1e6).toFixed(1)} MB`));
     if (!(await streamText(bytes, shown, reader.push))) empty.push(shown);
   }

@@ -84,14 +84,14 @@ async function run(parsed: Parsed, host: Host, labRun: LabRun): Promise<ExitStat
   const spec: DrillSpec = { ...readExpressions(parsed), ...overrides };
   const choice = readExplore(parsed);
   const asked = { ...readRunOptions(parsed), overrides, serial: parsed.has('serial') };
-  // A history can be rendered outside its project. Its places are then shown as they are.
+  // A history can be rendered outside its project. Its paths are then shown as they were recorded.
   if (saved !== undefined)
     return report({ root: project.root ?? project.directory, histories: readHistory(saved, cwd, lab) }, parsed, host, labRun);
 
   const files = drillFilesOf(parsed, labRun, cwd);
   const planner = files.length > 0 ? lab.planDrillFiles(files) : lab.planExpressions(spec);
   const root = project.requireRoot();
-  // An event reports each drill as it ends, and linting then would delay the drills that still run.
+  // With `--format events`, lint first: each drill is reported as it ends, and linting then would delay those still running.
   const candidates = parsed.value('format') === 'events' ? await findCandidates(root, parsed.value('config'), host) : undefined;
   const narration = drillNarration((history) => explained(judged(history, root, lab), candidates ?? [], root, shownFrom(cwd, root), lab));
   const result = await runInLab(parsed, host, root, narration, (options) => {
@@ -102,7 +102,9 @@ async function run(parsed: Parsed, host: Host, labRun: LabRun): Promise<ExitStat
   return report(result, parsed, host, labRun, candidates);
 }
 
-/** The list is shown even with `--no-progress`. */
+/**
+ * Prints the list for `--explore`, even with `--no-progress`, and asks for consent. Returns false for `--explore-list`, which runs nothing.
+ */
 async function confirm(survey: Survey, parsed: Parsed, host: Host, root: string, signal: AbortSignal | undefined): Promise<boolean> {
   const [format, onlyLists] = [parsed.value('format'), parsed.has('explore-list')];
   if (format === 'events') writeEvent(host, { type: 'message', text: surveyText(survey) });

@@ -1,4 +1,4 @@
-/** `netsplit learn`: what was learned from a bug, for the knowledge base of the project. */
+/** `netsplit learn`: documents a rule or a bug as Markdown, for the project's knowledge base. */
 
 import path from 'node:path';
 import { factsOfRule } from '../../../core/lint/evidence';
@@ -71,7 +71,10 @@ async function run(parsed: Parsed, host: Host): Promise<ExitStatus> {
   return 0;
 }
 
-/** Outside a Mix project, the modules are named after the project in the working directory. */
+/**
+ * Writes the code that fixes or diagnoses a symptom. If `directory` is not a Mix project, the modules are named after the project in the
+ * working directory.
+ */
 async function writeRemedy(symptom: string, directory: string, host: Host): Promise<void> {
   const project = await mixProjectAt(path.resolve(host.cwd, directory));
   const app = project.app ?? (await mixProjectAt(host.cwd)).app;

@@ -1,4 +1,4 @@
-/** `netsplit lsp`: the language server, which is a bundle of its own beside this one. */
+/** `netsplit lsp`: starts the language server, which is in the separate bundle `server.js`. */
 import { existsSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import path from 'node:path';
@@ -34,7 +34,7 @@ async function run(parsed: Parsed, host: Host): Promise<ExitStatus> {
   return 0;
 }
 
-/** Runs the servers' bundle in this process. It reads the command line itself, and lives as long as its connection. */
+/** Runs `server.js` (LSP or MCP) in this process. The server parses the command line itself, and runs until its connection closes. */
 export function loadServer(host: Host): void {
   const server = path.join(host.bundles, 'server.js');
   if (!existsSync(server)) throw new Failure(`the server is missing: \`${server}\` does not exist.`);

@@ -1,4 +1,4 @@
-/** `netsplit mcp`: the tools for assistants, which are a part of the bundle of the servers. */
+/** `netsplit mcp`: starts the MCP server for coding assistants, which is in the bundle `server.js`. */
 import { homedir } from 'node:os';
 import path from 'node:path';
 import { flags } from '../assistant/flags';
@@ -28,7 +28,7 @@ async function run(parsed: Parsed, host: Host): Promise<ExitStatus> {
   const [given = '.', extra] = parsed.positionals;
   if (extra !== undefined) throw new Failure(`\`netsplit mcp\` takes one directory, got the extra argument \`${extra}\`.`);
   const directory = path.resolve(host.cwd, given);
-  // Where some assistants start their servers. It would take minutes to look through.
+  // Some assistants start their servers in the home or root directory, which would take minutes to scan.
   if (directory === homedir() || directory === path.dirname(directory))
     throw new Failure(
       `\`${directory}\` is a home or root directory, not a project. Pass the project directory: \`netsplit mcp DIRECTORY\`.`,

@@ -1,4 +1,4 @@
-/** `netsplit race`: interleave and crash calls of the application, and report outcomes that whole calls, one after the other, do not have. */
+/** `netsplit race`: interleaves and crashes calls of the application, and reports outcomes that no serial execution produces. */
 
 import type { RaceReport } from '../../../lab/race/result';
 import { shownFrom } from '../files/shown-paths';
@@ -93,7 +93,7 @@ async function run(parsed: Parsed, host: Host, labRun: LabRun): Promise<ExitStat
   const toFix =
     fixing &&
     (async (ran: RaceReport) => {
-      // A report with `fixes` does not advise looking for them.
+      // Setting `fixes` keeps the report from recommending `--fix`.
       const outcome = await outcomeOf({ ...ran, fixes: [] });
       const found = await labRun.preview(outcome);
       const chosen = chooseFindings(found, fixing, ran.root, host.note);
@@ -103,7 +103,7 @@ async function run(parsed: Parsed, host: Host, labRun: LabRun): Promise<ExitStat
   const ran = await runInLab(parsed, host, project.requireRoot(), raceNarration(), (options) =>
     lab.race(planner, { ...asked, ...options, toFix }),
   );
-  // A run without scenarios ends before it asks.
+  // A run without scenarios ends without calling `toFix`.
   if (!tried) await toFix?.(ran);
   const { report, status } = tried ? await reportFixes(ran, tried, labRun, host) : await labRun.report(await outcomeOf(ran));
   const saved = parsed.has('save') ? save(tried?.found ?? report, ran.root, host) : [];

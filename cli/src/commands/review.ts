@@ -1,4 +1,4 @@
-/** `netsplit review`: what a project's cluster is, and what happens to it in a partition. */
+/** `netsplit review`: describes a project's cluster and its behaviour in a partition. */
 
 import path from 'node:path';
 import { documentOf } from '../../../core/review/document';
@@ -65,16 +65,18 @@ async function run(parsed: Parsed, host: Host): Promise<ExitStatus> {
   return 0;
 }
 
-/** So that a run in a home directory ends soon. */
+/** Limits the search for a project, so that a run in a home directory ends quickly. */
 const searchLimit = 50_000;
 
-/** The only project below a directory that is in none. Several are a Failure that lists them. */
+/**
+ * For a directory outside any project, returns the single Mix project below it. Throws a `Failure` that lists them if there are several.
+ */
 async function projectBelow(given: string, host: Host, { workspace }: RunWorkspace): Promise<string | undefined> {
   const directory = slashed(path.resolve(host.cwd, given));
   if ((await workspace.projects.rootOf(directory)) !== undefined) return undefined;
   const { files, complete } = await workspace.filesBelow(directory, { limit: searchLimit });
   const folders = files.flatMap(({ file }) => (path.basename(file) === 'mix.exs' ? path.dirname(file) : []));
-  // The apps of an umbrella and the fixtures of tests are inside another project.
+  // Ignore nested projects, such as umbrella apps and test fixtures.
   const roots = folders.filter((folder) => !folders.some((outer) => folder.startsWith(`${outer}/`)));
   const shown = roots.map((root) => relativePath(host.cwd, root)).sort();
   if (roots.length > 1)
@@ -84,7 +86,10 @@ async function projectBelow(given: string, host: Host, { workspace }: RunWorkspa
   return roots[0];
 }
 
-/** The review of a project, with what the rules find in it as it is configured. What cannot be read is noted. */
+/**
+ * Lints a project with its own configuration, and builds the review from the findings. Files that could not be checked are listed as
+ * `unchecked`.
+ */
 export async function reviewOf(root: string, host: Pick<Host, 'cwd' | 'note'>, run: RunWorkspace, progress?: Progress): Promise<Review> {
   const { project, before, notes } = await lintProject(root, { progress }, host, run);
   return reviewProject({

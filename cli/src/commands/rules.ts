@@ -1,4 +1,4 @@
-/** `netsplit rules`: what there is. */
+/** `netsplit rules`: lists the lint rules. */
 
 import { editsOf } from '../../../core/lint/explain';
 import { pageOf } from '../../../core/lint/pages/index';

@@ -1,4 +1,4 @@
-/** `netsplit simulate`: what a partition does to something that a cluster keeps or runs. */
+/** `netsplit simulate`: simulates the effect of a partition on a replicated component. */
 
 import { limits } from '../../../core/text/limits';
 import { didYouMean } from '../../../core/text/nearest';

@@ -1,4 +1,4 @@
-/** What `--answers` names: an answers file, or a decision in a knowledge base. */
+/** Reads the argument of `--answers`: an answers file, or a decision saved in a knowledge base. */
 import path from 'node:path';
 import { type ReadAnswers, readAnswers } from '../../../design/decide/answers';
 import { type SavedDecision, savedDecisions } from '../../../design/show/saved';
@@ -9,7 +9,7 @@ import { relativePath } from '../files/shown-paths';
 import { printable } from '../terminal/text';
 
 export interface GivenAnswers extends Omit<ReadAnswers, 'errors'> {
-  /** Set where they come from a knowledge base. */
+  /** Present only if the answers come from a saved decision. */
   readonly choices?: SavedDecision['choices'];
 }
 

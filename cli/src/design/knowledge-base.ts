@@ -10,25 +10,25 @@ import { relativePath } from '../files/shown-paths';
 import type { Flag, Parsed } from '../options/arguments';
 import type { Host } from '../terminal/host';
 
-/** Of every command that can write into the knowledge base. */
+/** The `--write` flag, shared by all commands that can save to the knowledge base. */
 export const writeFlag: Flag = {
   value: 'FILE',
   optional: true,
   help: `save to this Markdown file, replacing an earlier version\n(default: ${knowledgeBases[0]} if it exists, otherwise ${knowledgeBases[1]})`,
 };
 
-/** Where `--write` writes. */
+/** The Markdown file that `--write` updates. */
 export interface KnowledgeBase {
-  /** Absolute. */
+  /** The absolute path. */
   readonly file: string;
-  /** Relative to the working directory. */
+  /** The path for messages, relative to the working directory. */
   readonly shown: string;
-  /** Empty while the file does not exist. */
+  /** Returns the file's text, or '' if it does not exist yet. */
   read(): string;
   write(section: Section): void;
 }
 
-/** The file that `--write` asks for; undefined without the flag. Throws a Failure at once for one that could not be written later. */
+/** Returns the target of `--write`, or undefined without the flag. Throws a `Failure` up front if the file is not writable. */
 export function knowledgeBaseOf(parsed: Parsed, host: Host): KnowledgeBase | undefined {
   if (!parsed.has('write')) return undefined;
   const file = path.resolve(host.cwd, parsed.value('write') ?? defaultKnowledgeBase(host.cwd));
@@ -49,7 +49,7 @@ export function knowledgeBaseOf(parsed: Parsed, host: Host): KnowledgeBase | und
   };
 }
 
-/** Puts a section into a Markdown file, in one step, and says on stderr what was done. Throws a Failure when that cannot be done. */
+/** Atomically adds or replaces a section in a Markdown file, and reports the outcome on stderr. Throws a `Failure` if it cannot. */
 export function saveSection(file: string, section: Section, host: Host): void {
   const shown = relativePath(host.cwd, file);
   const { outcome, notes } = writeSection(file, shown, section, host.cwd);

@@ -1,4 +1,4 @@
-/** The Mix project in a directory, as a design sees it. */
+/** Reads the facts that the design wizard needs from a Mix project on disk. */
 
 import path from 'node:path';
 import { decodeLossy } from '../../../core/text/encoding';
@@ -12,7 +12,7 @@ export function mixProjectAt(root: string): Promise<ProjectFacts> {
     async read(file) {
       const bytes = readRegularFile(path.join(root, file));
       if ('kind' in bytes) return undefined;
-      // What a file in another encoding says still counts. It is never written.
+      // Decode lossily: a file in another encoding still provides facts, and is never written back.
       return decodeLossy(bytes);
     },
     async list(folder) {

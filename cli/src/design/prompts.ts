@@ -1,4 +1,4 @@
-/** Asks in the terminal what is to be decided, and shows the answer after every reply. */
+/** The wizard's terminal prompts. The current recommendation is shown after every answer. */
 import { createInterface } from 'node:readline/promises';
 import { didYouMean } from '../../../core/text/nearest';
 import { askedNext, decide, fits } from '../../../design/decide/decide';
@@ -10,7 +10,10 @@ import { Failure } from '../failure';
 import type { Host } from '../terminal/host';
 import { type Colours, coloursFor, printable } from '../terminal/text';
 
-/** Asks as long as a reply can change the decision; `project` is what need not be asked. Throws a Failure when the input ends before. */
+/**
+ * Asks questions while an answer can still change the decision. `project` has the answers already known. Throws a `Failure` if the input
+ * ends early.
+ */
 export async function askDecision(project: Situation, host: Host): Promise<Decision> {
   const { stdin, stderr } = host;
   const colours = coloursFor(stderr, host.env);
@@ -61,7 +64,7 @@ function shortAnswer({ sentence, name, score, guarantee }: Recommendation, colou
 
 const kindHelp = `(1 to ${kindChoices.length}, or describe it in a few words)`;
 
-/** In two columns and without the details, so that the question stays on the screen. */
+/** Lists the use cases in two columns and without details, so that the question stays on the screen. */
 function kindMenu({ text: question }: Question, columns: number, colours: Colours): string {
   const width = Math.min(46, Math.floor(columns / 2));
   const cells = kindChoices
@@ -72,7 +75,7 @@ function kindMenu({ text: question }: Question, columns: number, colours: Colour
   return [colours.bold(question), ...rows, colours.dim(kindHelp)].join('\n');
 }
 
-/** The matches keep their numbers, since the menu is still in sight. */
+/** Lists the use cases that match the typed words. They keep their numbers, because the menu is still on the screen. */
 function matchesText(typed: string, colours: Colours): string {
   if (!/\p{L}/u.test(typed)) return colours.yellow(kindHelp);
   const matches = searchKinds(typed).slice(0, 5);
@@ -98,7 +101,7 @@ function questionText({ text, help, kind, choices = [], range }: Question, colou
   );
 }
 
-/** What a line says in answer to a question: choices by number or id. */
+/** Parses a typed line as the answer to a question. Choices may be given by number or by id. */
 function readLine(question: Question, line: string): Read {
   const typed = line.trim().toLowerCase();
   const { kind, choices = [] } = question;

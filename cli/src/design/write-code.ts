@@ -1,4 +1,4 @@
-/** The code of a decision on the disk: files that are missing are created; edits to those that exist are printed as a patch, or applied. */
+/** Writes a decision's generated code. Missing files are created; edits to existing files are printed as a patch, or applied. */
 
 import { existsSync, mkdirSync, readdirSync, rmdirSync, rmSync } from 'node:fs';
 import path from 'node:path';
@@ -17,7 +17,10 @@ import { relativePath } from '../files/shown-paths';
 import type { Host } from '../terminal/host';
 import { printableLines } from '../terminal/text';
 
-/** Writes what is missing below `directory`, and with `apply` the edits too: all of it or nothing. Says on stderr what it did and what is left. */
+/**
+ * Creates the missing files below `directory`, and edits existing ones if `applying` is true: all or nothing. Reports the changes and
+ * remaining steps on stderr.
+ */
 export async function writeCode(
   code: Code,
   directory: string,
@@ -54,7 +57,7 @@ export async function writeCode(
   if (apply && differing.length > 0) host.note(`kept your version of ${differing.map(shown).join(', ')}.`);
   if (apply || edited.length + differing.length === 0) return;
 
-  // Neither `patch` nor Git follows a path that leads upwards.
+  // Neither `patch` nor git accepts a path with `..`, so make the paths relative to a folder that contains all files.
   const patched = [...edited, ...differing];
   const holdsAll = (folder: string) => patched.every((file) => isWithin(folder, path.join(root, file.path)));
   const base = upwards(isWithin(host.cwd, root) ? host.cwd : root).find(holdsAll) ?? root;
@@ -66,7 +69,10 @@ export async function writeCode(
   host.stderr.write(host.stderr.isTTY ? printableLines(patch.replaceAll('\r\n', '\n')) : patch);
 }
 
-/** A file with a byte order mark has it in both of its texts. Refuses a file that exists and cannot be read as UTF-8. */
+/**
+ * Compares the generated files with the disk, keeping any byte order mark. Throws a `Failure` for an existing file that is not readable as
+ * UTF-8.
+ */
 async function changesOnDisk(code: Code, root: string, { cwd }: Host): Promise<Changes> {
   const texts = new Map<string, string>();
   const files = code.files.map((file) => {
@@ -92,7 +98,7 @@ function patchOf({ before, text }: Change, name: string): string {
   return formatPatch(structuredPatch(`a/${name}`, `b/${name}`, before, text), FILE_HEADERS_ONLY);
 }
 
-/** The outermost comes first. */
+/** Returns the folders that must be created for `folder` to exist, outermost first. */
 const missingFolders = (folder: string): readonly string[] =>
   existsSync(folder) || folder === path.dirname(folder) ? [] : [...missingFolders(path.dirname(folder)), folder];
 

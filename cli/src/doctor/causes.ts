@@ -1,4 +1,4 @@
-/** The causes of the catalogue as rules, so that formats, `--rule` and `netsplit explain` take their ids. */
+/** Wraps each cause that `doctor` knows in a rule, so that report formats, `--rule` and `netsplit explain` accept its id. */
 import { causeOf, hypotheses } from '../../../doctor/causes';
 import type { Cause } from '../../../doctor/diagnosis';
 import type { ReportedRule } from '../output/report';

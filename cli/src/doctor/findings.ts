@@ -9,9 +9,9 @@ import { oneLine, printable } from '../terminal/text';
 
 const severityOf: Readonly<Record<Likelihood, Severity>> = { certain: 'error', likely: 'warning', possible: 'info' };
 
-/** Where the evidence is. */
+/** The inputs needed to turn a piece of evidence into a location. */
 export interface Sources {
-  /** The first argument, for evidence that has no line, such as the probe's. */
+  /** The fallback path for evidence without a location, such as the probe's: the first log, or else `mix.exs`. */
   readonly input: string;
   readonly shown: Shown;
   /** The text of a file of the project. */
@@ -22,7 +22,7 @@ interface Located {
   readonly message: string;
   readonly path: string;
   readonly line: number;
-  /** Absent in a log, which is not kept. */
+  /** The path within the project. Absent for a location in a log, whose text is not kept. */
   readonly inProject?: string;
 }
 
@@ -61,7 +61,9 @@ function locate({ text, log, place }: Observation, { input, shown }: Sources): L
   return { message, path: printable(log ? (log.file ?? '-') : input), line: log?.line ?? 1 };
 }
 
-/** Of a log only the numbers of the cited lines are kept: it may be large, and its text may hold secrets. */
+/**
+ * Builds a document for each cited file. For a log it keeps only the cited line numbers, because a log may be large and contain secrets.
+ */
 function documentsOf(all: readonly Located[], { textOf }: Sources): ReadonlyMap<string, Document> {
   const documents = new Map<string, Document>();
   for (const { path, inProject } of all) {

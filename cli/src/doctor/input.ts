@@ -12,7 +12,7 @@ type Bytes = AsyncIterable<Buffer>;
 
 export const bytesOfFile = (file: string): Bytes => createReadStream(file);
 
-/** The same bytes. `onRead` is told how many have come so far. */
+/** Passes the bytes through, calling `onRead` with the running total. */
 export async function* metered(source: Bytes, onRead: (bytes: number) => void): Bytes {
   let total = 0;
   for await (const bytes of source) {
@@ -22,7 +22,10 @@ export async function* metered(source: Bytes, onRead: (bytes: number) => void): 
   }
 }
 
-/** Returns whether there was anything but white space. Throws a Failure that begins with `shown` for what cannot be read. */
+/**
+ * Decodes `source` and passes the text to `push`. Returns whether it had anything but white space. On unreadable input, throws a `Failure`
+ * that starts with `shown`.
+ */
 export async function streamText(source: Bytes, shown: string, push: (text: string) => void): Promise<boolean> {
   try {
     let { head, all } = await peek(source);

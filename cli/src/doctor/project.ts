@@ -1,4 +1,4 @@
-/** What `netsplit doctor` knows of the Mix project. */
+/** Collects the findings and cluster-formation facts that `netsplit doctor` needs from a Mix project. */
 import path from 'node:path';
 import { formationOf } from '../../../core/project/formation/formation';
 import type { Formation, Row } from '../../../core/project/formation/model';
@@ -21,7 +21,7 @@ export interface DoctorProject extends KnownProject {
   readonly formation: Formation;
 }
 
-/** How the nodes of one release in one environment meet. */
+/** A table of the settings by which nodes find and connect to each other, for one release in one environment. */
 export interface DeploymentSummary {
   readonly title: string;
   readonly rows: readonly (Omit<Row, 'place'> & { readonly place?: { readonly path: string; readonly line: number } })[];
@@ -52,13 +52,16 @@ export function summariesOf(formation: Formation): readonly DeploymentSummary[] 
   }));
 }
 
-/** The first input that is an Elixir or deployment file of a project, if the inputs showed nothing: "no known cause" would pass for a verdict on it. */
+/**
+ * If no cause was found, returns the first input that is really an Elixir or deployment file of a project. "No known cause" would wrongly
+ * suggest that the file had been checked.
+ */
 export async function mistakenForLog(
   { source, causes }: Diagnosis,
   files: readonly string[],
   cwd: string,
 ): Promise<{ readonly file: string; readonly root: string } | undefined> {
-  // `kindOf` takes nearly any file in `rel` for a script.
+  // Exclude logs by extension first, because `kindOf` classifies nearly any file in `rel` as a script.
   const candidates = files.filter((file) => file !== '-' && !/\.(?:log|txt)(?:\.\d{1,9})?$/.test(file));
   if (source !== 'log' || causes.length > 0 || candidates.length === 0) return undefined;
   const { workspace } = await openWorkspace(cwd, candidates);

@@ -1,4 +1,4 @@
-/** A diagnosis for people. Everything in it may come from a log, so every piece is made printable before it is coloured. */
+/** Renders a diagnosis for a terminal. Any text may come from a log, so control characters are made printable before colours are added. */
 
 import { counted } from '../../../core/text/words';
 import { type Cause, type Diagnosis, type NodeView, type Observation, undecidedText } from '../../../doctor/diagnosis';
@@ -8,11 +8,11 @@ import { type Colours, oneLine, printableLines } from '../terminal/text';
 import type { DeploymentSummary } from './project';
 
 export interface FullDiagnosis extends Diagnosis {
-  /** Only in the diagnosis of a project. */
+  /** Present only when a project is diagnosed without logs. */
   readonly deployments?: readonly DeploymentSummary[];
 }
 
-/** Causes that are only `possible` and come later than this are listed by their titles. */
+/** After this many causes, those that are only `possible` are listed by title alone. */
 const shownInFull = 3;
 
 const nothingFound: Readonly<Record<Diagnosis['source'], string>> = {
@@ -39,7 +39,7 @@ export function describeDiagnosis(diagnosis: Diagnosis, summary: Summary): strin
   return `${describeFindings(summary)}${reported > 0 ? ` ${counted(reported, 'cause')}.` : ''}`;
 }
 
-/** The diagnosis with the paths of the project as a report shows them. */
+/** Rewrites the diagnosis's project-relative paths for display. */
 export function withShownPaths(diagnosis: FullDiagnosis, shown: Shown): FullDiagnosis {
   const { source, causes, unknown, deployments = [] } = diagnosis;
   const moved = <Item extends Pick<Observation, 'place'>>(item: Item): Item =>
@@ -48,7 +48,7 @@ export function withShownPaths(diagnosis: FullDiagnosis, shown: Shown): FullDiag
     ...diagnosis,
     causes: causes.map((cause) => ({ ...cause, evidence: cause.evidence.map(moved) })),
     deployments: deployments.map((deployment) => ({ ...deployment, rows: deployment.rows.map(moved) })),
-    // Each thing to check in a project begins with its place.
+    // For a project, each entry of `unknown` starts with a path.
     unknown: source === 'project' ? unknown.map((text) => text.replace(/^[^:]+/, shown)) : unknown,
   };
 }
@@ -77,7 +77,7 @@ export function diagnosisText(diagnosis: FullDiagnosis, colours: Colours, showsA
   return `${blocks.map((lines) => lines.join('\n')).join('\n\n')}\n`;
 }
 
-/** The first cause has scrolled away by the end of the report. */
+/** Repeats the top cause at the end of the report, because by then it has scrolled off the screen. */
 function topCause({ title, likelihood = 'certain', fix }: Cause, isTied: boolean, colours: Colours): string {
   const label =
     likelihood === 'certain'

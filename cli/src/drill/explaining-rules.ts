@@ -1,4 +1,4 @@
-/** Which rules of `check` can explain which failure of a drill. */
+/** Maps each kind of drill failure to the lint rules whose findings can explain it. */
 
 const splitBrain = [
   'election-without-quorum',

@@ -1,4 +1,4 @@
-/** The history and the picture of a drill on disk. */
+/** Reads and writes a drill's history file, and writes its HTML timeline. */
 import { mkdirSync, realpathSync } from 'node:fs';
 import path from 'node:path';
 import { decodeText } from '../../../core/text/encoding';
@@ -14,7 +14,10 @@ import type { Parsed } from '../options/arguments';
 import { writing, writtenBy } from '../options/output-paths';
 import type { Host } from '../terminal/host';
 
-/** Writes the file of a flag, if it is given. A file that cannot be written does not cost the report of the run. */
+/**
+ * Writes the file for `--history` or `--html`, if the flag is given. A write error is returned as a problem, so that the run is still
+ * reported.
+ */
 export function writeAsked(parsed: Parsed, flag: 'history' | 'html', textOf: () => string, cwd: string): readonly Problem[] {
   const file = parsed.value(flag);
   if (file === undefined) return [];
@@ -27,7 +30,7 @@ export function writeAsked(parsed: Parsed, flag: 'history' | 'html', textOf: () 
   }
 }
 
-/** The oldest version that can hold the drills, so that earlier releases read what they can. */
+/** Returns the oldest format version that can represent the drills, so that older releases can read the file where possible. */
 function versionOf(drills: readonly DrillHistory[]): HistoryFile['version'] {
   if (drills.some(({ drill }) => drill.script)) return 4;
   if (drills.some(({ drill }) => drill.calls?.some(({ role }) => role === 'remove'))) return 3;
@@ -51,7 +54,7 @@ export function readHistory(file: string, cwd: string, lab: typeof Lab): readonl
   }
 }
 
-/** Writes a picture into Netsplit's cache, which keeps the newest ones. Returns its path, or nothing if the cache cannot be written. */
+/** Writes an HTML timeline to the cache folder, and evicts the oldest. Returns its path, or undefined if the cache is not writable. */
 export function cachePicture(html: string, root: string, env: Host['env']): string | undefined {
   try {
     const named = path.join(folderOf(env), 'pictures');

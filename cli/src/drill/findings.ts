@@ -1,4 +1,4 @@
-/** What `netsplit drill` reports: the judged histories, their failures, and why it could not tell. */
+/** Turns drill histories into results, findings, and the problems that made a run inconclusive. */
 import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { maskElixir } from '../../../core/text/mask';
@@ -24,7 +24,7 @@ export interface Judged {
 
 export function judged(history: DrillHistory, root: string, lab: typeof Lab): Judged {
   const verdict = lab.judge(history);
-  // A drill that was stopped before its first scenario says nothing about the application.
+  // A drill that was stopped before its first scenario has no coverage or gaps to report.
   const result = verdict.status === 'not-run' && history.stopped ? { ...verdict, coverage: [], gaps: [] } : withPointer(verdict, root);
   let picture: Picture | undefined;
   return { history, result, picture: () => (picture ??= lab.pictureOf(history, result, (place) => lineAt(place, root))) };
@@ -37,7 +37,7 @@ export function usesPhoenix(root: string): boolean {
   });
 }
 
-/** The workload of a Phoenix application is its requests, which only its tests make. */
+/** Recommends `--from-tests` if a Phoenix application merely survived: its workload is requests, which only its tests make. */
 function withPointer(result: DrillResult, root: string): DrillResult {
   if (!result.scenarios.some(({ status }) => status === 'survived') || !usesPhoenix(root)) return result;
   const pointer =
@@ -45,7 +45,7 @@ function withPointer(result: DrillResult, root: string): DrillResult {
   return { ...result, coverage: [...result.coverage, pointer] };
 }
 
-/** Adds possible causes to each failure whose source is there. The picture links to them; the other reports have them in the details. */
+/** Adds possible causes to each failure whose source file exists. The timeline links to them; other reports list them in `details`. */
 export function explained(
   { history, result }: Judged,
   candidates: readonly Candidate[],
@@ -81,7 +81,7 @@ export type DrillFinding = LabFinding<DrillFailure, DrillResult>;
 
 export const drillFindingsOf = labFindingsOf<DrillFailure, DrillResult>;
 
-/** The most severe first, and of those the one with the fewest steps. */
+/** Returns all failures, sorted by severity and then by fewest steps. */
 export function occurrencesOf(drills: readonly Judged[]): readonly Occurrence<DrillFailure, DrillResult>[] {
   const rankOf = ({ severity }: DrillFailure) => severities.indexOf(severity);
   const all = drills.flatMap(({ result }) => result.failures);
@@ -92,7 +92,9 @@ export function occurrencesOf(drills: readonly Judged[]): readonly Occurrence<Dr
     .sort((a, b) => rankOf(a.failure) - rankOf(b.failure) || a.failure.steps.length - b.failure.steps.length);
 }
 
-/** Failures of one rule and line become one finding, and most formats show only its message. */
+/**
+ * Appends "Also in: …" to the message. Failures with the same rule and line merge into one finding, and most formats show only its message.
+ */
 function withOtherScenarios(failure: DrillFailure, all: readonly DrillFailure[]): DrillFailure {
   const same = all.filter(
     ({ rule, place }) => rule === failure.rule && place.path === failure.place.path && place.line === failure.place.line,
@@ -112,7 +114,7 @@ function relatedOf({ steps, possibleCauses = [] }: DrillFailure): Occurrence['re
 export const stopOf = (drills: readonly Judged[]): DrillHistory['stopped'] =>
   drills.find(({ history }) => history.stopped)?.history.stopped;
 
-/** A scenario that cannot apply to the application is no problem, unless no other ran. */
+/** Lists the scenarios that were inconclusive or did not run. One that does not apply to the application counts only if no other ran. */
 export function problemsOf(drills: readonly Judged[], isShard: boolean): readonly Problem[] {
   const inconclusive = drills.flatMap(({ history, result: { drill, scenarios } }) => {
     const reasons = new Map<string, string[]>();
@@ -120,7 +122,7 @@ export function problemsOf(drills: readonly Judged[], isShard: boolean): readonl
       if (status === 'inconclusive' && reason !== history.stopped?.message) reasons.set(reason, [...(reasons.get(reason) ?? []), scenario]);
     const prefix = drills.length > 1 ? `${drill.name}: ` : '';
     return [...reasons].map(([reason, names]) => {
-      // The reason of a script begins with the place of its step.
+      // In a scripted drill, the reason starts with the `file:line` of the step.
       const [, file, line, text] = (drill.script && /^(.+?\.drill\.exs):(\d+): (.*)$/s.exec(reason)) ?? [];
       if (file) return { message: `${prefix}${text}`, place: { path: file, line: Number(line) } };
       return { message: `${prefix}${names.join(', ')}: ${reason}`, place: drill.place };

@@ -1,4 +1,4 @@
-/** A run of `netsplit drill` for programs: the JSON of `check` with the drills added. See docs/formats.md. */
+/** The JSON report of `netsplit drill`: that of `check`, plus the drills. See docs/formats.md. */
 
 import type { DrillFailure } from '../../../lab/drill/result';
 import type { DrillHistory, Outline } from '../../../lab/history/drill';
@@ -49,7 +49,7 @@ export function jsonDrill({ history, result: { drill, failures, splitRead: _, ..
   };
 }
 
-/** The distinct answers of the `on` calls of a script. */
+/** Returns the distinct results of the `on` calls in a scripted drill. */
 function scriptAnswers({ clusters }: DrillHistory, shown: Shown): readonly object[] {
   const answers = clusters
     .flatMap(({ events }) => events.filter((event) => event.type === 'script-call'))

@@ -1,4 +1,4 @@
-/** What a terminal advises after a drill. No event has this line, so an editor never shows it. */
+/** The next-step advice that ends a drill's terminal report. It is not sent as an event, so editors never show it. */
 import { enumerated } from '../../../core/text/words';
 import { shownFrom } from '../files/shown-paths';
 import { afterYourFix, commandFor, type Ending, toVerify, typed } from '../lab/next-command';

@@ -1,4 +1,4 @@
-/** The flags of `netsplit drill`, and what they ask of the lab. Whatever can be wrong without Elixir is found here. */
+/** Defines the flags of `netsplit drill` and converts them to lab options. All validation that needs no Elixir happens here. */
 
 import { existsSync } from 'node:fs';
 import path from 'node:path';
@@ -101,7 +101,7 @@ export function readFromTests(parsed: Parsed): { readonly rolling: boolean } {
 
 const mostNodes = limits.drillNodes.most;
 
-/** What holds for every drill, in place of what its file says. */
+/** Reads the flags that override the settings of every drill file. */
 export function readOverrides(parsed: Parsed): DrillSpec {
   const given = wholeNumber(parsed, 'nodes', limits.drillNodes);
   const split = splitOf(parsed.value('split'), given);
@@ -136,7 +136,7 @@ function splitOf(value: string | undefined, nodes: number | undefined): readonly
   return sizes;
 }
 
-/** Also takes `cut,kill`, and the underscores of a drill file. */
+/** Parses `--scenario`. Also accepts lists such as `cut,kill`, and underscores for hyphens, as in drill files. */
 function scenariosOf(values: readonly string[]): readonly ScenarioName[] {
   const words = values.flatMap((value) => value.split(','));
   const names = words.map((word) => asChoice(word.trim().replaceAll('_', '-'), scenarioNames, '`--scenario`'));
@@ -194,7 +194,7 @@ export function readExpressions(parsed: Parsed): DrillSpec {
   };
 }
 
-/** The drill files to run. None means the one drill that the flags describe. */
+/** Returns the drill files to run. An empty list means running the single drill that the flags describe. */
 export function drillFilesOf(parsed: Parsed, { lab, project, noteMisnamed }: LabRun, cwd: string): readonly FileArgument[] {
   const { positionals } = parsed;
   const [first] = positionals;

@@ -20,7 +20,7 @@ export interface Candidate extends PossibleCause {
 
 const mostCauses = 2;
 
-/** Lints the project with its configuration. It never throws: the result of a drill stands without possible causes. */
+/** Lints the project for findings that could explain a drill failure. Never throws: a drill's result is valid without possible causes. */
 export async function findCandidates(root: string, configuration: string | undefined, host: Host): Promise<readonly Candidate[]> {
   if (!existsSync(path.join(root, 'mix.exs'))) return [];
   try {
@@ -55,7 +55,7 @@ async function lint(root: string, configuration: string | undefined, cwd: string
   });
 }
 
-/** The findings of a fitting rule in the failure's module, or else the only such finding in the project. */
+/** Returns the findings in the failure's module whose rule can explain it, or the project's only such finding wherever it is. */
 export function possibleCausesOf(failure: Pick<DrillFailure, 'rule' | 'place'>, all: readonly Candidate[]): readonly PossibleCause[] {
   const { path: file, line } = failure.place;
   const fitting = (possibleCauseRules[failure.rule] ?? []).flatMap((id) => all.filter(({ rule }) => rule === id));

@@ -1,4 +1,4 @@
-/** How the events of `netsplit drill` are shown. */
+/** Formats the progress events of `netsplit drill`, as JSON and for the status line. */
 
 import type { DrillProgress } from '../../../lab/drill/result';
 import type { DrillHistory } from '../../../lab/history/drill';

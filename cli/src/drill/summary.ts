@@ -51,7 +51,7 @@ function linesOf({ history, result }: Judged, report: Report, hasOthers: boolean
   ];
 }
 
-/** ` (a | b c)` for a scenario that cuts the network. */
+/** Formats the sides of the partition as ` (a | b c)`. Returns '' for scenarios other than `cut` and `kill-in-cut`. */
 function sidesIn({ clusters }: DrillHistory, scenario: ScenarioName): string {
   if (scenario !== 'cut' && scenario !== 'kill-in-cut') return '';
   let current: ScenarioName | undefined;
@@ -66,7 +66,7 @@ function sidesIn({ clusters }: DrillHistory, scenario: ScenarioName): string {
   return '';
 }
 
-/** Of a drill that passed. Writes are counted over all its scenarios. */
+/** Describes what a passing drill checked. Writes are counted over all its scenarios. */
 function checkedIn({ drill: { expressions, invariants }, watched: { own, writes } }: DrillResult): string {
   const read = writes ? writes.acknowledged - writes.unchecked : 0;
   const data = read > 0 ? [expressions.write?.text, expressions.observe?.text] : [];

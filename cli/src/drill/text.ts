@@ -1,4 +1,4 @@
-/** A run of `netsplit drill --verbose`: each failure with what led to it, then each drill's scenarios and what was watched. */
+/** The text report of `netsplit drill --verbose`: each failure with its timeline, then each drill's scenarios and coverage. */
 
 import { counted, seconds } from '../../../core/text/words';
 import type { DrillFailure, DrillResult, DrillStatus } from '../../../lab/drill/result';
@@ -13,7 +13,7 @@ export const statuses: readonly DrillStatus[] = ['failed', 'passed', 'survived',
 
 const mostSteps = 30;
 
-/** The findings, after any caveat that empties a pass. */
+/** Returns a block of lines per finding, preceded by any caveats that make a pass meaningless. */
 export function findingBlocks(
   report: Report,
   results: readonly DrillResult[],
@@ -70,7 +70,7 @@ function story({ failure, occurrences }: DrillFinding, hasSeveral: boolean, show
   ];
 }
 
-/** A line for each scenario, then what was and was not watched. */
+/** Returns a heading, a line for each scenario, and the drill's coverage notes. */
 function summaryOf({ drill, scenarios, coverage, caveat }: DrillResult, shown: Shown, colours: Colours): readonly string[] {
   const paints: Partial<Record<DrillStatus, Colours['dim']>> = { failed: colours.red, passed: colours.green, inconclusive: colours.yellow };
   const width = (texts: readonly string[]) => Math.max(0, ...texts.map(({ length }) => length));
@@ -96,7 +96,7 @@ function summaryOf({ drill, scenarios, coverage, caveat }: DrillResult, shown: S
   ];
 }
 
-/** `2 drills, 9 scenarios: 1 failed, 8 passed.` */
+/** Returns totals such as `2 drills, 9 scenarios: 1 failed, 8 passed.` */
 export function describeRun(results: readonly DrillResult[]): string {
   const scenarios = results.flatMap((result) => result.scenarios);
   if (scenarios.length === 0) return 'No scenario ran.';
@@ -104,7 +104,7 @@ export function describeRun(results: readonly DrillResult[]): string {
   return `${drills}${counted(scenarios.length, 'scenario')}: ${describeAmounts(amountsOf(statuses, scenarios))}.`;
 }
 
-/** What was and was not watched, a sentence a line. */
+/** Returns the coverage notes, which state what each drill did and did not monitor. */
 export function coverageOf(results: readonly DrillResult[]): readonly string[] {
   return results.flatMap(({ drill, coverage }) => coverage.map((text) => (results.length > 1 ? `${drill.name}: ${text}` : text)));
 }

@@ -1,4 +1,4 @@
-/** Every file that the command line writes: whole or not at all, and inside of the project. */
+/** Atomic file writes that never follow a symbolic link out of the project. */
 import {
   accessSync,
   chmodSync,
@@ -21,13 +21,12 @@ import path from 'node:path';
 import { readRegularFile } from '../../../host/disk';
 import { isWithin, upwards } from '../../../host/paths';
 
-/** What has to be there for a file to be written: these bytes, nothing of that name, or anything. */
+/** The precondition of a write: the file has exactly these bytes, does not exist (`'nothing'`), or is not checked (`'anything'`). */
 export type Expected = Buffer | 'nothing' | 'anything';
 
 /**
- * Writes a file in one step; an existing one keeps its mode and owner. False, and nothing is written, when there is something else than expected.
- * Throws the system's errors, and one where a link leads out of the project; the file is then as it was. `mode` is for a new file, before the
- * user's mask.
+ * Writes a file atomically. An existing file keeps its mode and owner; a new one gets `mode` minus the umask. Returns false without writing
+ * if the file does not match `expected`. Throws on a system error or a symbolic link out of the project, leaving the file unchanged.
  */
 export function writeFile(file: string, content: Buffer | string, expected: Expected, cwd: string, mode = 0o666): boolean {
   if (expected === 'nothing' && lstatSync(file, { throwIfNoEntry: false })) return false;
@@ -55,7 +54,7 @@ export function checkWritable(file: string, cwd: string): void {
   accessSync(path.dirname(place), constants.W_OK);
 }
 
-/** The file that is there, if any. Throws an error for anything that may not be replaced. */
+/** Returns the stats of the existing file, if any. Throws unless it is a writable regular file. */
 function replaceableAt(place: string): Stats | undefined {
   const before = statSync(place, { throwIfNoEntry: false });
   if (before && !before.isFile()) throw new Error(before.isDirectory() ? 'is a directory' : 'not a regular file');
@@ -64,8 +63,8 @@ function replaceableAt(place: string): Stats | undefined {
 }
 
 /**
- * Where a file really is, or would be. Throws an error when links lead there from the project that the working directory is in, and it is not in that
- * project; for a file elsewhere, from its folder.
+ * Resolves the symbolic links in a path, which need not exist. Throws if they lead out of the project that contains `cwd`, or, for a file
+ * outside that project, out of the file's own folder.
  */
 export function placeOf(file: string, cwd: string): string {
   const project = upwards(cwd).find((directory) => existsSync(path.join(directory, '.git'))) ?? cwd;
@@ -75,12 +74,12 @@ export function placeOf(file: string, cwd: string): string {
   return place;
 }
 
-/** The path with its links followed, as far as it exists. */
+/** Resolves symbolic links in the part of the path that exists. */
 function resolved(file: string): string {
   return lstatSync(file, { throwIfNoEntry: false }) ? realpathSync(file) : path.join(resolved(path.dirname(file)), path.basename(file));
 }
 
-/** Takes away what runs that were killed have left in a directory. */
+/** Deletes the temporary files that killed runs have left in a directory. */
 export function removeLeftovers(directory: string): void {
   try {
     for (const name of readdirSync(directory)) {
@@ -88,11 +87,11 @@ export function removeLeftovers(directory: string): void {
       if (owner > 0 && !isOther(owner)) rmSync(path.join(directory, name), { force: true });
     }
   } catch {
-    // They do no harm: whoever may not remove them may not write there either.
+    // Leftovers are harmless, and a user who cannot delete them cannot write there anyway.
   }
 }
 
-/** Whether another process of this number runs. */
+/** Whether a process other than this one is running with the given pid. */
 function isOther(id: number): boolean {
   if (id === process.pid) return false;
   try {
@@ -111,13 +110,13 @@ function writeNew(file: string, bytes: Buffer): void {
   }
 }
 
-/** False when there is something of that name. */
+/** Makes the temporary file available as `file`, without overwriting. Returns false if `file` already exists. */
 function giveName(temporary: string, file: string): boolean {
   try {
     linkSync(temporary, file);
     return true;
   } catch {
-    // Something is there, or the file system has no hard links.
+    // Either the target exists, or the file system has no hard links.
     if (lstatSync(file, { throwIfNoEntry: false }) !== undefined) return false;
     renameSync(temporary, file);
     return true;
@@ -129,7 +128,7 @@ function holds(file: string, content: Buffer): boolean {
   return !('kind' in bytes) && bytes.equals(content);
 }
 
-/** As far as the user may: only the superuser gives files away. */
+/** Restores the owner and group where permitted: only the superuser can change a file's owner. */
 function keepOwner(file: string, { uid, gid }: Stats): void {
   const created = statSync(file);
   if (created.uid === uid && created.gid === gid) return;

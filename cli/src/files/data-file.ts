@@ -1,4 +1,4 @@
-/** Data that people write into files, read from the disk; what is wrong with it is shown at its place. */
+/** Reads user-written JSON and YAML files, and reports errors in them by line and column. */
 import path from 'node:path';
 import { parseData } from '../../../core/text/data';
 import { limits } from '../../../core/text/limits';
@@ -8,24 +8,24 @@ import { Failure } from '../failure';
 import { printable } from '../terminal/text';
 import { relativePath } from './shown-paths';
 
-/** A value of a file, and where its parts stand. */
+/** A parsed file that can map a key path back to its position in the source. */
 export interface Data {
   readonly value: unknown;
   /** The text of an unquoted decimal number in YAML, by the path of its key. */
   numberSource(path: string): string | undefined;
-  /** Throws a Failure that names every error at its place. A path is as `steps[2].node`; empty for the whole. */
+  /** Throws a `Failure` that lists the errors with their positions. A path looks like `steps[2].node`, or is empty for the root. */
   refuse(errors: readonly { readonly path: string; readonly message: string }[]): never;
 }
 
 const decimalAfterKey = /^[^:\n]*:\s*(\d+\.\d+)(?![\w.])/;
 
-/** A line for each of the first errors, and the number of the others. */
+/** Formats one line per error up to the limit, then "… and N more." */
 export function errorLines<Item>(errors: readonly Item[], lineOf: (error: Item) => string): string {
   const lines = errors.slice(0, limits.errors.most).map((error) => printable(lineOf(error)));
   return [...lines, ...(errors.length > lines.length ? [`… and ${errors.length - lines.length} more.`] : [])].join('\n');
 }
 
-/** Reads a file; `what` is what it should hold: `answers`, `a scenario`. Throws a Failure when it cannot be read or parsed. */
+/** Reads and parses a file, or throws a `Failure`. `what` names the expected content in messages, such as `answers` or `a scenario`. */
 export function readData(given: string, what: string, cwd: string): Data {
   const file = path.resolve(cwd, given);
   const shown = relativePath(cwd, file);

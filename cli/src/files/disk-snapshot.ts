@@ -1,10 +1,10 @@
-/** The disk as one run sees it: each directory and each file as it was first read, and the texts that stand in the place of others. */
+/** A consistent view of the disk for one run: caches each directory and file on first read, and allows in-memory overrides. */
 
 import type { Source } from '../../../core/workspace/files';
 import { type Disk, disk } from '../../../host/disk';
 
 export interface RunDisk extends Disk {
-  /** Puts a text in the place of what the disk holds: standard input, a fixed file. */
+  /** Overrides a file's content in memory, for standard input or a fixed file. */
   put(file: string, source: Source): void;
   /** Frees the text of a file that the run is done with. */
   release?(file: string): void;

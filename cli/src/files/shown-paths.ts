@@ -1,13 +1,13 @@
-/** Paths as people and globs see them: with `/`. */
+/** Paths for display and glob matching, with `/` as the separator on every platform. */
 import path from 'node:path';
 
-/** `absolute` as it is shown: relative to `from`, with `/`. */
+/** Returns `absolute` relative to `from`, with `/` separators; `.` if they are the same. */
 export function relativePath(from: string, absolute: string): string {
   const relative = path.relative(from, absolute);
   return (relative === '' ? '.' : relative).split(path.sep).join('/');
 }
 
-/** A path from the root of a project as the report shows it. */
+/** Converts a project-relative path to the path that reports display. */
 export type Shown = (file: string) => string;
 
 export const shownFrom =

@@ -1,10 +1,9 @@
-/** Writing a fixed file. */
 import type { Encoding } from '../../../core/text/encoding';
 import { bytesOf, reasonOf } from '../../../host/disk';
 import { Failure } from '../failure';
 import { writeFile } from './atomic-write';
 
-/** Writes a fixed text; only if the file still is what was linted, else a Failure and nothing is written. */
+/** Writes a file's fixed text. Throws a `Failure` without writing if the file has changed since it was linted. */
 export function writeFixed(file: string, before: string, after: string, encoding: Encoding | undefined, cwd: string): void {
   try {
     if (writeFile(file, bytesOf(after, encoding), bytesOf(before, encoding), cwd)) return;

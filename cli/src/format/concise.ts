@@ -8,7 +8,7 @@ export function formatConcise(report: Report, colours: Colours): string {
     .map(({ path, finding }) => {
       const { line, column } = regionOf(report, path, finding.range).start;
       const label = severityColour(colours, finding.severity)(`${finding.severity}[${finding.rule.id}]`);
-      // In the log of a workflow a line that begins with `::` is a command.
+      // Prefix a path that starts with `::`, which GitHub Actions would run as a workflow command.
       const place = oneLine(path).replace(/^\s*::/, './$&');
       return `${colours.bold(place)}:${line}:${column}: ${label} ${oneLine(finding.message)}\n`;
     })

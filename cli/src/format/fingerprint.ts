@@ -1,10 +1,10 @@
-/** What a finding is recognised by from one run to the next, though lines move. */
+/** Fingerprints identify a finding across runs, even when its line number changes. */
 
 import type { LintFinding } from '../../../core/lint/linter';
 import { createFingerprinter } from '../../../core/workspace/baseline';
 import type { Report } from '../output/report';
 
-/** Ask in the order of the report. `named` says under which name a path goes into the hash. */
+/** Call the returned function on findings in report order. `named` maps a path to the form that is hashed. */
 export function createFingerprints(
   report: Pick<Report, 'documents'>,
   named: (path: string) => string = (path) => path,

@@ -14,13 +14,13 @@ export interface FrameOptions {
   readonly mark: (text: string) => string;
 }
 
-/** Of a longer range only the first lines are shown. */
+/** A range with more lines than this is truncated. */
 const maxLines = 4;
-/** Of a longer line only the part around the range is shown; code units. */
+/** In UTF-16 code units. A longer line is cropped to the part around the range. */
 const maxWidth = 140;
 const tab = '    ';
 
-/** The lines that hold `range`, each part of it with carets under it. */
+/** Renders the source lines of `range`, with carets under the range. */
 export function frame({ text, starts }: Document, range: Range, { gutter, context, colours, mark }: FrameOptions): readonly string[] {
   const first = lineAt(starts, range.start);
   const last = Math.max(first, lineAt(starts, Math.max(range.start, range.end - 1)));
@@ -56,11 +56,11 @@ function lineText(text: string, starts: readonly number[], line: number): string
 
 interface ShownLine {
   readonly text: string;
-  /** What is shown of the columns from `from` up to `to`, counted from 0. */
+  /** Returns the displayed text for the 0-based source columns `from` up to `to`. */
   of(from: number, to: number): string;
 }
 
-/** A line as terminals can show it: tabs as spaces, control characters visible, and of a long line the part around column `around`. */
+/** Prepares a line for a terminal: expands tabs, makes control characters visible, and crops a long line around column `around`. */
 function shownLine(line: string, around = 0): ShownLine {
   const cut = line.length > maxWidth;
   const start = cut ? Math.max(0, Math.min(around - 40, line.length - maxWidth)) : 0;

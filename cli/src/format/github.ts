@@ -19,7 +19,7 @@ export function formatGithub(report: Report): string {
 
 function properties(report: Report, path: string, { rule, range }: LintFinding): string {
   const { start, end } = regionOf(report, path, range);
-  // Columns are only allowed within one line, and the last one counts as part of it.
+  // GitHub allows columns only for a single-line range, and `endColumn` is inclusive.
   const columns = start.line === end.line ? { col: start.column, endColumn: Math.max(start.column, end.column - 1) } : {};
   const values = { file: repositoryPath(report, path), line: start.line, endLine: end.line, ...columns, title: `netsplit ${rule.id}` };
   return Object.entries(values)

@@ -1,4 +1,4 @@
-/** One finding a line, each as in the JSON format. */
+/** JSON Lines: one finding per line, with the same fields as in the JSON format. */
 import { findingsOf, type Report } from '../output/report';
 import { jsonFinding } from './json';
 

@@ -13,7 +13,7 @@ export function formatJunit(report: Report): string {
   );
   if (suites.length === 0) suites.push(...verdictSuite(report));
   const cases = suites.reduce((sum, suite) => sum + suite.cases, 0);
-  // Readers of the format take a report without any case for a broken one.
+  // Emit one passing case if nothing failed: JUnit consumers treat a report without cases as broken.
   const passed =
     '  <testsuite name="netsplit" tests="1" failures="0">\n    <testcase name="no findings" classname="netsplit"/>\n  </testsuite>\n';
   return [
@@ -24,7 +24,7 @@ export function formatJunit(report: Report): string {
   ].join('');
 }
 
-/** A run of the lab can end without a finding and still be no pass. */
+/** Returns a failing suite for a lab run that has no findings but did not pass, such as an inconclusive one. */
 function verdictSuite({ conclusion, notes }: Report): readonly ReturnType<typeof suiteOf>[] {
   const problems = notes.flatMap(({ fatal, message }) => (fatal ? message : []));
   if (conclusion === undefined || problems.length === 0) return [];
@@ -59,6 +59,6 @@ function escapeXml(text: string): string {
   return text.replace(notXml, '\uFFFD').replace(/[&<>"'\n]/g, (character) => known[character] ?? character);
 }
 
-/** What XML 1.0 has no way to write. */
+/** Matches the characters that XML 1.0 cannot represent, even escaped. */
 // biome-ignore lint/suspicious/noControlCharactersInRegex: these are what it looks for
 const notXml = /[\u0000-\u0008\u000B\u000C\u000E-\u001F\uFFFE\uFFFF]/g;

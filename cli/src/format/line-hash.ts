@@ -1,9 +1,9 @@
 /** `primaryLocationLineHash`, by which GitHub tracks an alert. It equals what GitHub's upload action computes, so existing alerts keep their identity. */
 
-/** Characters that are hashed from the start of a line, without spaces and tabs. */
+/** The number of characters hashed from the start of each line, not counting spaces and tabs. */
 const width = 100;
 
-/** The hash of each line of a text, by its number from 1. */
+/** Returns a function from a 1-based line number to that line's hash. */
 export function createLineHashes(text: string): (line: number) => string {
   const lines = `${text}\uffff`.replace(/\r\n?/g, '\n').replace(/[ \t]/g, '');
   const seen = new Map<string, number>();

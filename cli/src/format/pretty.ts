@@ -1,4 +1,4 @@
-/** Findings for people: the code with carets under it, why, where else to look, what can be done, and the sum at the end. */
+/** The `pretty` format: each finding with its message, code frame, related locations and edits, then a summary line. */
 
 import { findingAt } from '../../../core/lint/causes';
 import type { LintFinding } from '../../../core/lint/linter';
@@ -29,7 +29,10 @@ export function formatPretty(report: Report, colours: Colours): string {
   return [...paragraphs, `${colour(describeSummary(report))}${fixes ? ` ${fixes}` : ''}\n`].join('\n\n');
 }
 
-/** No colon follows the place: the problem matchers of erlef/setup-beam take `path:line: text` for a compiler error. */
+/**
+ * Formats a finding on one line. No colon follows the location, because erlef/setup-beam's problem matchers treat `path:line: text` as a
+ * compiler error.
+ */
 function findingLine(report: Report, path: string, { rule, severity, message, range }: LintFinding, colours: Colours): string {
   const { line, column } = regionOf(report, path, range).start;
   const label = severityColour(colours, severity)(`${severity}[${rule.id}]`);
@@ -76,7 +79,7 @@ function findingText(report: Report, path: string, finding: LintFinding, colours
       lines.push(`${indent}   ${(paint[line.charAt(0)] ?? colours.dim)(line)}`);
   }
   lines.push(...caveats.shared.map((caveat) => labelled('note', caveat)));
-  // The edits of the other places resemble the first, so they are only named.
+  // For findings merged into this one, show only the titles of the edits: their diffs resemble the first.
   for (const at of related) {
     const other = findingAt(at);
     if (other) lines.push(...see(at), ...fixOf(other), ...suggestionsOf(other).map(suggested));

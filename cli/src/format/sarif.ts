@@ -26,12 +26,12 @@ import { createLineHashes } from './line-hash';
 
 const schema = 'https://docs.oasis-open.org/sarif/sarif/v2.1.0/os/schemas/sarif-schema-2.1.0.json';
 
-/** Every relative path is relative to it: the root of the repository. */
+/** The `uriBaseId` of every relative path, which refers to the repository root. */
 const base = 'SRCROOT';
 
 const levels = { error: 'error', warning: 'warning', info: 'note', hint: 'note' } as const;
 
-/** How code scanning weighs a rule. */
+/** Maps a severity to the `problem.severity` property of GitHub code scanning. */
 const weights = { error: 'error', warning: 'warning', info: 'recommendation', hint: 'recommendation' } as const;
 
 export function formatSarif(report: Report): string {
@@ -79,11 +79,11 @@ function descriptorOf(rule: ReportedRule, tool: Tool): object {
 function resultsOf(report: Report): readonly object[] {
   const index = new Map(report.rules.map((rule, at) => [rule.id, at]));
   const fingerprintOf = createFingerprints(report);
-  // Where one result tells whether it is suppressed, all of them have to.
+  // SARIF requires `suppressions` on every result if any result has it.
   const telling = report.listsSuppressed && report.results.some((result) => result.suppressed.length > 0);
   const entries = report.results.flatMap((result) => {
     const lineHashOf = createLineHashes(report.documents.get(result.path)?.text ?? '');
-    // A fingerprint counts the equal findings before it, also those that are left out.
+    // Compute fingerprints before filtering: each depends on the number of identical findings before it, including omitted ones.
     const all = inOrder(result).map((one) => ({ ...one, fingerprint: fingerprintOf(result.path, one.finding) }));
     return all
       .filter(({ suppressed, isFolded }) => !isFolded && (report.listsSuppressed || !suppressed))
@@ -108,7 +108,7 @@ function resultsOf(report: Report): readonly object[] {
     }));
 }
 
-/** Single braces would be placeholders (SARIF 3.11.5). */
+/** Doubles the braces, because single ones mark placeholders (SARIF 3.11.5). */
 function messageOf(text: string): object {
   return { text: text.replace(/[{}]/g, '$&$&') };
 }
@@ -116,7 +116,7 @@ function messageOf(text: string): object {
 /** GitHub's limit for `fullDescription`. */
 const longestDescription = 1024;
 
-/** As many whole sentences as fit; `help` has the full text. */
+/** Truncates to as many whole sentences as fit. The rule's `help` has the full text. */
 function shortened(text: string): string {
   if (text.length <= longestDescription) return text;
   return /^[\s\S]*\.(?=\s)/.exec(text.slice(0, longestDescription + 1))?.[0] ?? `${text.slice(0, longestDescription - 1)}…`;
@@ -125,7 +125,7 @@ function shortened(text: string): string {
 interface Entry {
   readonly finding: LintFinding;
   readonly suppressed?: Suppressed;
-  /** It is a related place of another finding. */
+  /** Whether the finding was merged into another one as a related location. */
   readonly isFolded?: boolean;
 }
 

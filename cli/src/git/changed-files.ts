@@ -1,4 +1,4 @@
-/** The files that differ from a commit, of any kind: what `race --changed-since` selects by. */
+/** Lists the files of any type that differ from a commit, for `--changed-since` in `race` and `drill`. */
 import path from 'node:path';
 import { isFetchedOrBuilt } from '../../../core/analysis/sources/file-role';
 import type { Changes } from '../../../lab/race/from-tests/changed/code';
@@ -8,7 +8,7 @@ import { gitRecords } from './run-git';
 
 const isCode = (file: string) => /\.exs?$/.test(file);
 
-/** Files that git ignores, or is told to skip, do not count. A renamed file is one that is deleted and one that is new. */
+/** Leaves out files that git ignores or has marked as skipped. A rename counts as a deletion plus an addition. */
 export function readChanges(reference: string, cwd: string): Changes {
   const flag = `\`--changed-since ${reference}\``;
   const { root, base } = mergeBase(reference, cwd, flag);
@@ -22,7 +22,7 @@ export function readChanges(reference: string, cwd: string): Changes {
   const changed = new Set(untracked);
   const differences = list('diff-index', '-z', '--no-renames', base, '--');
   for (let at = 0; at < differences.length; at += 2) {
-    // `:100644 100644 5f3c… 0000… M`, then the path. Git also lists a file of which only the time has changed.
+    // Records come in pairs: `:100644 100644 5f3c… 0000… M`, then the path. Git also lists files whose mtime alone has changed.
     const [[mode, , blob = ''], file] = [differences[at]?.split(' ') ?? [], differences[at + 1] ?? ''];
     if (isBlob(blob, path.join(root, file))) changed.delete(file);
     else changed.add(file);

@@ -1,4 +1,4 @@
-/** The files of the repository as they were at a commit: what `--changed-since` compares with. */
+/** Reads the repository's files as of a commit, as the base for `--changed-since`. */
 import { createHash } from 'node:crypto';
 import path from 'node:path';
 import { isFetchedOrBuilt } from '../../../core/analysis/sources/file-role';
@@ -13,19 +13,21 @@ import type { PlainTarget } from '../lint/find-targets';
 import { type GitOptions, git, gitRecords, runGit } from './run-git';
 import { readIndex, untrackedRepositories } from './work-tree';
 
-/** Paths are relative to the root. */
+/** The repository's files at the base commit. Paths are relative to `root`. */
 export interface Past {
   readonly root: string;
   readonly files: ReadonlyMap<string, Entry['kind']>;
-  /** What the files held that are different now, or gone. */
+  /** The old content of the files that have since been modified or deleted. */
   readonly changed: ReadonlyMap<string, Source>;
-  /** Folders that count as unchanged: repositories that are no submodules, and `unread`. */
+  /** Folders that count as unchanged: nested repositories that are not submodules, and the submodules in `unread`. */
   readonly uncompared: readonly string[];
   /** Submodules that lack their former commit, as a shallow one does after an update. */
   readonly unread: readonly { readonly folder: string; readonly commit: string }[];
 }
 
-/** The commit where `reference` and the present branch part. A Failure where git cannot tell; `flag` is what it calls the question. */
+/**
+ * Returns the repository root and the merge base of `reference` and HEAD. Otherwise throws a `Failure` whose message starts with `flag`.
+ */
 export function mergeBase(reference: string, cwd: string, flag: string): { readonly root: string; readonly base: string } {
   const lineOf = (output: Buffer | undefined) => output?.toString().replace(/\r?\n$/, '');
   const ask = (directory: string, ...args: readonly string[]) => lineOf(git(directory, flag, args));
@@ -47,10 +49,8 @@ export function mergeBase(reference: string, cwd: string, flag: string): { reado
 }
 
 /**
- * The files at the merge base. `named` are files that matter whatever they are called.
- *
- * Git is only asked for what the commit holds, and never looks at the files themselves: for that it would run the filters that the repository
- * names in its configuration.
+ * Reads the files at the merge base. The files in `named` are compared whatever their extension.
+ * Git is never asked to read the content of working-tree files, because it would run the filters from the repository's configuration.
  */
 export function readPast(reference: string, cwd: string, named: readonly string[], flag = `\`--changed-since ${reference}\``): Past {
   return readCommit(mergeBase(reference, cwd, flag), cwd, named, flag);
@@ -64,7 +64,10 @@ export function readCommit({ root, base }: ReturnType<typeof mergeBase>, cwd: st
   const uncompared: string[] = [];
   const unread: Past['unread'][number][] = [];
 
-  /** Adds a commit of the repository that is in the folder `now`, and was in `then`. False if it lacks that commit. */
+  /**
+   * Adds the files of one commit of the repository or a submodule, whose folder is `now` and was `then`. Returns false if the commit is
+   * missing.
+   */
   const add = (now: string, then: string, commit: string): boolean => {
     const [directory, options] = [placeIn(root, now), { isNested: now !== '' }];
     const tree = readTree(directory, flag, commit, options);
@@ -76,7 +79,7 @@ export function readCommit({ root, base }: ReturnType<typeof mergeBase>, cwd: st
       const file = path.posix.join(then, name);
       if (sparse.has(name)) continue;
       if (mode === '160000') {
-        // A submodule that was moved is a new one that has the commit.
+        // If the submodule is gone from this path it may have moved, so look for its commit in the new submodules.
         const places = submodules.includes(name) ? [name] : submodules.filter((other) => !inPast.has(other));
         if (isFetchedOrBuilt(file) || places.some((place) => add(path.posix.join(now, place), file, id))) continue;
         if (submodules.includes(name)) unread.push({ folder: path.posix.join(now, name), commit: id });
@@ -113,7 +116,7 @@ export function unreadNotes({ root, unread }: Past, targets: readonly PlainTarge
     );
 }
 
-/** Whether findings may stand in a file, or depend on it. */
+/** Whether a file can contain findings, or affect those of other files. */
 function matters(file: string): boolean {
   return (
     !isFetchedOrBuilt(file) &&
@@ -121,7 +124,7 @@ function matters(file: string): boolean {
   );
 }
 
-/** Whether the file is what git has under this name; also with the line ends that git may have given it on Windows. */
+/** Whether the file's content has the git blob id `name`, either as it is or with CRLF converted to LF, for Windows checkouts. */
 export function isBlob(name: string, file: string): boolean {
   const bytes = readRegularFile(file);
   if ('kind' in bytes) return false;
@@ -147,7 +150,7 @@ export function readBlobs(
   const answer = git(root, flag, ['cat-file', '--batch'], { ...options, input: [...blobs.values(), ''].join('\n') }) ?? Buffer.alloc(0);
   let at = 0;
   for (const file of blobs.keys()) {
-    // `5f3c… blob 120`, the content, and a line end.
+    // Each record is a header line such as `5f3c… blob 120`, then the content and a newline.
     const start = answer.indexOf('\n', at) + 1;
     const size = / blob (\d+)$/.exec(answer.toString('latin1', at, Math.max(start - 1, at)))?.[1];
     if (size === undefined) throw new Failure(`${flag}: git cannot read \`${file}\` at that commit. In a partial clone, fetch it first.`);
@@ -157,7 +160,7 @@ export function readBlobs(
   return found;
 }
 
-/** Those of the targets that are new or different. A Failure for one that is not in the repository. */
+/** Returns the targets that are new or modified. Throws a `Failure` if a target is outside the repository. */
 export function changedTargets<T extends PlainTarget>(past: Past, targets: readonly T[], disk: RunDisk): readonly T[] {
   return targets.filter(({ file, shown }) => {
     const own = pathWithin(past.root, disk.stat(file)?.real ?? file);
@@ -166,13 +169,13 @@ export function changedTargets<T extends PlainTarget>(past: Past, targets: reado
   });
 }
 
-/** Whether a file is new, different or gone; by its path from the root. */
+/** Whether a file is new, modified or deleted. `file` is relative to the repository root. */
 export const isChanged = (past: Past, file: string): boolean =>
   !isUncompared(past, file) && (past.changed.has(file) || !past.files.has(file));
 
 const missing: Missing = { kind: 'missing', reason: 'does not exist' };
 
-/** The disk with the repository as it was. Links lead where they lead now. */
+/** Returns a view of the disk with the repository at the base commit. Symbolic links resolve to their current targets. */
 export function pastDisk(past: Past, now: RunDisk): RunDisk {
   const { root, files, changed } = past;
   const folders = new Map<string, Map<string, Entry['kind']>>([['', new Map()]]);
@@ -188,7 +191,7 @@ export function pastDisk(past: Past, now: RunDisk): RunDisk {
   for (const folder of past.uncompared) add(folder, 'directory');
 
   const reals = new Map<string, string>();
-  /** Where a folder really is, or was. */
+  /** Resolves the symbolic links in a folder's path, even if the folder has been deleted. */
   const realOf = (folder: string): string => {
     const parent = folderOf(folder);
     const real = reals.get(folder) ?? now.stat(folder)?.real ?? (parent === undefined ? folder : placeIn(realOf(parent), nameOf(folder)));

@@ -1,4 +1,4 @@
-/** The root of the repository, from which GitHub and GitLab count paths. */
+/** Finds the repository root, which paths in reports for GitHub and GitLab are relative to. */
 import { existsSync, realpathSync } from 'node:fs';
 import path from 'node:path';
 import { isWithin, upwards } from '../../../host/paths';
@@ -10,7 +10,8 @@ export function repositoryRoot({ cwd, env }: Pick<Host, 'cwd' | 'env'>): string 
   const job = [env.GITHUB_WORKSPACE, env.CI_PROJECT_DIR]
     .flatMap((directory) => (directory && existsSync(directory) ? [realpathSync.native(directory)] : []))
     .find((directory) => isWithin(directory, cwd));
-  // A submodule counts from the repository around it; a job may also check out into a folder of its workspace.
+  // Prefer the job's workspace, so that paths in a submodule are relative to the outer repository. The checkout may also be in a subfolder
+  // of it.
   if (job !== undefined && isRepository(job)) return job;
   return upwards(cwd).find((directory) => isWithin(job ?? directory, directory) && isRepository(directory)) ?? job ?? cwd;
 }

@@ -1,4 +1,4 @@
-/** What a repository has checked out, besides plain files. Paths are relative to its root. */
+/** Finds a work tree's submodules, nested repositories and sparse files. Paths are relative to its root. */
 import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { isFetchedOrBuilt } from '../../../core/analysis/sources/file-role';
@@ -24,7 +24,7 @@ export function readIndex(root: string, flag: string, options: GitOptions): Inde
   return { submodules, sparse };
 }
 
-/** Worktrees and clones inside the repository that are no submodules. Git lists each as a folder, and all else as files. */
+/** Returns the nested worktrees and clones that are not submodules. `git ls-files --others` lists only these with a trailing `/`. */
 export function untrackedRepositories(root: string, flag: string, options: GitOptions): readonly string[] {
   const untracked = gitRecords(root, flag, ['ls-files', '-z', '--others', '--exclude-per-directory=.gitignore'], options) ?? [];
   return untracked.flatMap((name) => (name.endsWith('/') && !isFetchedOrBuilt(name) ? name.slice(0, -1) : []));

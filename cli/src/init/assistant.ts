@@ -1,4 +1,6 @@
-/** `netsplit init --assistant`: the skill, and the section that leads to it. Text that the user has edited is kept. */
+/**
+ * `netsplit init --assistant`: writes the skill file, and a section in AGENTS.md that points to it. Text that the user has edited is kept.
+ */
 import { existsSync, mkdirSync } from 'node:fs';
 import path from 'node:path';
 import { checksum } from '../../../core/text/checksum';
@@ -26,7 +28,7 @@ function savePointer(name: string, host: Host): void {
   else host.note(`${name}: kept, because its Netsplit section was edited. For the current text, delete the section and run this again.`);
 }
 
-/** Returns what was done. */
+/** Writes the skill file unless the user has edited it. Returns the outcome for the user, such as `created.` */
 function saveSkill(name: string, cwd: string): string {
   const file = path.join(cwd, name);
   const old = read(name, cwd);
@@ -49,7 +51,10 @@ function saveSkill(name: string, cwd: string): string {
 
 const checksumOpening = '\n<!-- netsplit:skill sum=';
 
-/** The checksum tells an earlier release's text from an edited one. Unlike a section's, it covers the front matter too. */
+/**
+ * Appends a checksum, which distinguishes an older release's text from a user's edit. Unlike a section's checksum, it covers the front
+ * matter too.
+ */
 const withChecksum = (text: string): string => `${text}${checksumOpening}${checksum(text)} -->\n`;
 
 function read(name: string, cwd: string): SourceText | undefined {

@@ -16,7 +16,7 @@ import { withLab } from './load';
 import { writeEvent } from './progress';
 import { type LabProject, projectAndFiles } from './project';
 
-/** Why a run cannot say that nothing was found. */
+/** A reason that a run cannot count as a pass, even without findings. */
 export interface Problem {
   readonly message: string;
   readonly place?: Place | undefined;
@@ -25,20 +25,22 @@ export interface Problem {
 export interface Outcome extends Occurrences {
   readonly problems: readonly Problem[];
   readonly hasStopped: boolean;
-  /** Joins the findings of one cause, after comments and the baseline have applied to each. */
+  /** Merges findings that share a cause. Runs after suppression comments and the baseline have been applied. */
   readonly fold?: (findings: Findings) => Findings;
-  /** What was changed, as a sentence before the number of findings that remain. */
+  /** A sentence on the fixes that were applied, printed before the number of remaining findings. */
   readonly done?: string;
-  /** The command prints something else in the place of the report. Output files are still written. */
+  /** Whether the command prints something else, such as a diff, instead of the report. Output files are still written. */
   readonly isReplaced?: boolean;
-  /** `pretty` and `coverage` state the problems, so stderr need not. */
+  /** Whether `pretty` and `coverage` already include the problems, so that they are not repeated on stderr. */
   readonly statesProblems?: boolean;
-  /** What ran, as a sentence that follows the number of findings. A function returns a verdict that stands without that number. */
+  /**
+   * The conclusion. A string describes what ran and follows the number of findings; a function returns a verdict that replaces that number.
+   */
   readonly ran: string | ((report: Report) => string);
-  /** What was and was not covered, for stderr, where the format has no room for it. */
+  /** Returns notes on what the run did and did not cover. They go to stderr if the format has no room for them. */
   coverage(shown: Shown, report: Report): readonly string[];
   pretty(report: Report, shown: Shown, colours: Colours): string;
-  /** What to do next, for a report in a file. */
+  /** Returns the next-step advice for a report that is written to a file. */
   next?(report: Report): string;
   json(report: Report, shown: Shown): object;
 }
@@ -46,11 +48,11 @@ export interface Outcome extends Occurrences {
 /** The part of an outcome that `--verbose` changes. */
 export type Wording = Pick<Outcome, 'ran' | 'coverage' | 'pretty' | 'next'>;
 
-/** What a command gets besides its flags. */
+/** The context that `race`, `drill` and `verify` receive along with their flags. */
 export interface LabRun {
   readonly lab: typeof Lab;
   readonly project: LabProject;
-  /** Says that a file among the race and drill files does not run. */
+  /** Warns that a file is not run, because its name ends in neither `.race.exs` nor `.drill.exs`. */
   noteMisnamed(file: string): void;
   /** The findings that `report` would show. It writes nothing. */
   preview(outcome: Occurrences & Pick<Outcome, 'fold'>): Promise<Report>;
@@ -124,7 +126,7 @@ async function openLabReporter(
           const found = describeFindings(summary);
           if (outcome.done)
             return `${outcome.done} ${found.replace(/^No findings/, 'None').replace(/(?: \([^()]*\))?\.$/, ' left$&')} ${outcome.ran}`;
-          // A run that could not tell must not open like a pass.
+          // Omit "No findings." from an inconclusive run, because it would read like a pass.
           return problems.length > 0 && found === 'No findings.' ? outcome.ran : `${found} ${outcome.ran}`;
         },
         remarks: (report) => outcome.coverage(shown, report),

@@ -31,9 +31,9 @@ export interface LabFailure {
 export interface Occurrence<F extends LabFailure = LabFailure, S = unknown> {
   readonly failure: F;
   readonly source: S;
-  /** Its steps that are in the user's code. */
+  /** The failure's steps that are in the user's code. */
   readonly related: readonly { readonly message: string; readonly place: Place }[];
-  /** Where it used to be reported. Suppression comments and baselines apply there too. */
+  /** The location where earlier releases reported this failure. Suppression comments and baselines apply there too. */
   readonly formerPlace?: Place | undefined;
   /** The declaration of its store, which is one of `related`. Suppression comments apply there too. */
   readonly declared?: Place | undefined;
@@ -43,11 +43,11 @@ export interface Occurrence<F extends LabFailure = LabFailure, S = unknown> {
 export interface LabFinding<F extends LabFailure, S> extends ReportedFinding {
   /** The clearest of the failures at this line. */
   readonly failure: F;
-  /** All of them, that one first. */
+  /** All occurrences of this rule at this line, starting with that of `failure`. */
   readonly occurrences: readonly Occurrence<F, S>[];
 }
 
-/** The findings of a report that was made from occurrences of these types. */
+/** Returns a report's findings as `LabFinding`s. The cast is unchecked: the report must come from occurrences of these types. */
 export function labFindingsOf<F extends LabFailure, S>(report: Report) {
   return findingsOf(report) as readonly { readonly path: string; readonly finding: LabFinding<F, S> }[];
 }
@@ -59,9 +59,9 @@ export function jsonPlace(place: Place | undefined, shown: Shown): object {
 export interface Occurrences {
   /** The root of the Mix project, to which all places are relative. */
   readonly root: string;
-  /** The clearest first. */
+  /** Sorted with the clearest first: the first at each rule and line provides the finding's message. */
   readonly occurrences: readonly Occurrence[];
-  /** The places come from a file that anyone may have written, so no source outside `root` is read. */
+  /** Whether the locations come from a saved history. Such a file is untrusted, so no source outside `root` is read. */
   readonly isSaved?: boolean;
 }
 
@@ -102,7 +102,7 @@ export async function findingsFrom(run: Occurrences, { workspace, disk }: RunWor
     const { place, message } = failure;
     const rule = labRule(failure.rule);
     const own = await settingsOf(place.path);
-    // No rule of `check` runs in tests, but a failure that a race file or a drill file shows in its own code is still a failure.
+    // Rules are off under `test/`, but a failure located in a race or drill file must still be reported, so use the settings of `lib/`.
     const settings = /(?:^|\/)test\//.test(place.path) ? await settingsOf('lib/netsplit.ex') : own;
     const level = rule && settings.isConfigured(rule) ? settings.levelOf(rule) : failure.severity;
     if (!rule || level === 'off' || own.isExcluded) continue;

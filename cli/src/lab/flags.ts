@@ -1,4 +1,4 @@
-/** The flags that `race` and `drill` share, and the kinds of value that their own flags take. */
+/** The flags that `race` and `drill` share, and the parsing of their values and file arguments. */
 
 import path from 'node:path';
 import { limits } from '../../../core/text/limits';
@@ -15,7 +15,7 @@ export const labFormats = [...formatNames, 'events'] as const;
 
 export type LabFormat = (typeof labFormats)[number];
 
-/** `parts` is what a shard is a part of. */
+/** `parts` names the things that `--shard` divides, for the help text. */
 export const budgetFlags = (parts: string): Flags => ({
   shard: { value: 'I/N', help: `run only part I of N of the ${parts}` },
   'time-budget': { value: 'DURATION', help: 'stop after this long, such as 90s or 10m, and report the results so far' },
@@ -30,7 +30,7 @@ export const bootFlags: Flags = {
 
 export const sharedLabFlags = sharedFlags(labFormats, 'pretty');
 
-/** What `budgetFlags` and `bootFlags` ask of the lab. */
+/** Converts `budgetFlags` and `bootFlags` to lab options. */
 export function readRunOptions(parsed: Parsed) {
   return {
     shard: shardOf(parsed.value('shard')),
@@ -52,7 +52,7 @@ function shardOf(value: string | undefined): Shard | undefined {
 interface FileKind {
   readonly name: 'race' | 'drill';
   filesIn(directory: string): readonly string[];
-  /** What to do about a file of another kind. */
+  /** Returns advice to append to the error for a file of the wrong kind. */
   adviceFor(file: string): string;
 }
 

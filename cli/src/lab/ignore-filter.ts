@@ -5,7 +5,7 @@ import { ignoreFilterAdviceFor } from '../../../core/text/ignore-filter';
 
 export { ignoreFilter } from '../../../core/text/ignore-filter';
 
-/** What to tell the user after a file is saved in `root`, if anything. */
+/** Returns advice on adding the ignore filter to `mix.exs` after a file is saved, or undefined if none is needed. */
 export function ignoreFilterAdvice(root: string, kind: 'race' | 'drill' = 'race'): string | undefined {
   return ignoreFilterAdviceFor(readFileSync(path.join(root, 'mix.exs'), 'utf8'), kind);
 }

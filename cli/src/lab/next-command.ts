@@ -14,20 +14,20 @@ export interface Ending {
   readonly parsed: Parsed;
   readonly host: Pick<Host, 'cwd' | 'env' | 'stdout' | 'note'>;
   readonly root: string;
-  /** The files that were written for `--save`, as they are shown. */
+  /** The display paths of the files that `--save` wrote. */
   readonly saved: readonly string[];
 }
 
 export const typed = (words: readonly string[], env: Host['env']): string =>
   `\`${env.NETSPLIT_UNDER_MIX ? 'mix ' : ''}netsplit ${words.map(quoted).join(' ')}\``;
 
-/** Those of the `flags` that were given, as arguments. */
+/** Converts the `flags` that the user passed back to command-line arguments. */
 export function wordsOf(parsed: Parsed, flags: Flags): readonly string[] {
   const given = Object.entries(flags).filter(([name]) => parsed.has(name));
   return given.flatMap(([name, { value }]) => (value ? parsed.values(name).flatMap((each) => [`--${name}`, each]) : `--${name}`));
 }
 
-/** A command for the same project, with the flags that say how its nodes may run. */
+/** Formats a command for the same project, repeating the user's `bootFlags`. */
 export function commandFor({ parsed, host: { cwd, env }, root }: Omit<Ending, 'kind' | 'saved'>, ...words: readonly string[]): string {
   return typed([...words, ...wordsOf(parsed, bootFlags), ...(isWithin(root, cwd) ? [] : ['--project', relativePath(cwd, root)])], env);
 }
@@ -36,11 +36,14 @@ export function afterYourFix(ending: Ending): string {
   const { kind, parsed, host, saved } = ending;
   if (saved.length > 0) return `After your fix, run ${commandFor(ending, kind)}.`;
   const same = typed([kind, ...parsed.args], host.env);
-  // An expression may hold a secret.
+  // Do not echo a command with quoted arguments: an expression may contain a secret.
   return `After your fix, run ${same.length > 80 || same.includes("'") ? 'the same command again' : same}.`;
 }
 
-/** The advice after a failure. `verify` runs only race and drill files: `hasFile` says that the failure came from one. */
+/**
+ * Returns advice to run `verify` after fixing a failure. `verify` runs only race and drill files; `hasFile` is whether the failure came
+ * from one.
+ */
 export function toVerify(ending: Ending, hasFile: boolean): string {
   const { parsed, host, saved } = ending;
   if (saved.length > 0) return `After your fix, run ${commandFor(ending, 'verify')}.`;
@@ -48,7 +51,7 @@ export function toVerify(ending: Ending, hasFile: boolean): string {
   return `After your fix, run ${typed(['verify', ...parsed.positionals, ...wordsOf(parsed, repeatedFlags)], host.env)}.`;
 }
 
-/** Where stdout has no short summary, only the saved files are named, on stderr. */
+/** Prints the saved files and the next step after the short summary. With any other output, only lists the saved files, on stderr. */
 export function endWith(next: string, { kind, parsed, host, root, saved }: Ending): void {
   if (formatOf(parsed, labFormats, 'pretty') !== 'pretty' || parsed.has('verbose') || parsed.has('diff'))
     for (const file of saved) host.note(`saved ${file}.`);

@@ -1,4 +1,4 @@
-/** What is shown while the lab runs: a status line on a terminal, an occasional line in a log, or events for a program. */
+/** Progress output while the lab runs: a status line on a terminal, an occasional line in a log, or JSON events. */
 
 import { type Shown, shownFrom } from '../files/shown-paths';
 import type { Host } from '../terminal/host';
@@ -9,22 +9,22 @@ export type LabEvent =
   | { readonly type: 'started' | 'finished' }
   | { readonly type: 'progress'; readonly finished: number; readonly total: number; readonly remainingMs: number };
 
-/** How a command shows its events. */
+/** Formats one command's progress events. */
 export interface Narration<Event extends LabEvent> {
-  /** Progress comes many times a second, so most of it can be dropped. */
+  /** Whether progress events come many times a second, so that most can be dropped. */
   readonly isFrequent: boolean;
-  /** What progress counts. The default is `Scenario`. */
+  /** The noun in "Scenario 2 of 5". The default is `Scenario`. */
   readonly unit?: string;
   /** The fields of an event in `--format events`, besides `type`. */
   json(event: Event, shown: Shown): object;
-  /** Is given every event. For `progress` it returns the end of the status line. */
+  /** Called for every event. For a `progress` event, returns the details that end the status line. */
   status(event: Event): readonly string[];
 }
 
 export interface Progress<Event> {
-  /** The notice of what will run, or a slow stage. */
+  /** Shows a notice of what will run, or the name of a slow stage. */
   message(text: string): void;
-  /** How far the stage has come. It may change many times a second. */
+  /** Updates the progress within the current stage. May be called many times a second. */
   status(text: string): void;
   event(event: Event): void;
   /** Ends the progress, and removes the status line. */
@@ -35,7 +35,7 @@ export function writeEvent(host: Pick<Host, 'stdout'>, event: object): void {
   host.stdout.write(`${JSON.stringify(event)}\n`);
 }
 
-/** Says yes at most once in an interval, and not in the first. */
+/** Returns a function that is true at most once per interval, and never during the first. */
 function throttle(intervalMs: number): () => boolean {
   let last = performance.now();
   return () => {
@@ -68,7 +68,7 @@ class Heartbeat {
     return performance.now() - this.#shownAt >= this.intervalMs;
   }
 
-  /** A message that ends in a period is a notice, and any other names a stage. */
+  /** Restarts the interval. `message` becomes the current stage unless it ends in a period, which marks a notice. */
   noteShown(message?: string): void {
     this.#shownAt = performance.now();
     if (message && !message.endsWith('.')) this.stage = message;
@@ -96,7 +96,7 @@ export function streamedProgress<Event extends LabEvent>(host: Host, { isFrequen
   };
 }
 
-/** The first message, which says what will run, is shown even if `isQuiet`. */
+/** Shows progress on stderr. The first message, which announces what will run, appears even if `isQuiet`. */
 export function shownProgress<Event extends LabEvent>(host: Host, narration: Narration<Event>, isQuiet: boolean): Progress<Event> {
   const { statusLine, note } = host;
   const show = (text: string) => (statusLine ? statusLine.show(text) : note(oneLine(text)));

@@ -6,14 +6,14 @@ import type { Parsed } from '../options/arguments';
 import { directoryAt, isProjectDirectory, noProjectAt } from '../options/project-argument';
 
 export interface LabProject {
-  /** Where the project is looked for, upwards. */
+  /** The directory where the upward search for the project starts. */
   readonly directory: string;
-  /** Undefined if there is none: a saved history needs none. */
+  /** Undefined if no project was found, which is fine for rendering a saved history. */
   readonly root: string | undefined;
   requireRoot(): string;
 }
 
-/** The project is that of `--project`, or the only argument, or that of the working directory, or else that of the first file. */
+/** Finds the project from, in order: `--project`, a single directory argument, the working directory, or the first file. */
 export function projectAndFiles(parsed: Parsed, cwd: string, lab: typeof Lab): { project: LabProject; files: readonly string[] } {
   const rootAt = (directory: string): string | undefined => {
     try {
@@ -37,7 +37,7 @@ export function projectAndFiles(parsed: Parsed, cwd: string, lab: typeof Lab): {
   if (given !== undefined || first === undefined) return { project: projectAt(given ?? '.'), files };
   if (second === undefined && isProjectDirectory(first, cwd)) {
     const project = projectAt(first);
-    // The directory of one application of an umbrella selects its tests, and a directory with race or drill files selects those.
+    // Keep the argument as a filter if it is one app of an umbrella (selecting its tests), or contains race or drill files.
     const selects = [...lab.raceFilesIn(project.directory), ...lab.drillFilesIn(project.directory)].length > 0;
     if (project.root === realpathSync.native(project.directory) && !selects) return { project, files: [] };
   }

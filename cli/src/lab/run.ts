@@ -20,7 +20,7 @@ export async function runInLab<Event extends LabEvent, Result>(
   const interrupt = () => controller.abort(new Failure('interrupted before any scenario ran.'));
   // A second signal ends the process as usual; the nodes halt with it.
   process.once('SIGINT', interrupt).once('SIGTERM', interrupt);
-  // A parent with an IPC channel, such as the MCP server, has gone.
+  // `disconnect` fires when a parent with an IPC channel, such as the MCP server, has exited.
   process.once('disconnect', interrupt);
   if (process.connected === false) interrupt();
   try {

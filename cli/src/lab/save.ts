@@ -1,4 +1,4 @@
-/** The files of `--save`, which never replaces one. */
+/** Writes race and drill files for `--save`, never overwriting an existing file. */
 
 import { existsSync, mkdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
@@ -7,7 +7,7 @@ import { relativePath } from '../files/shown-paths';
 import { writing } from '../options/output-paths';
 import type { Host } from '../terminal/host';
 
-/** Writes files into `test/netsplit`. A name that another text has gets a number. Returns those that are new. */
+/** Writes files into `test/netsplit`, and returns the new paths. A name that is taken by different content gets a numeric suffix. */
 export function saveFiles(
   kind: 'race' | 'drill',
   files: readonly { readonly name: string; readonly text: string }[],

@@ -1,4 +1,4 @@
-/** The short summary of a race or a drill: a row for each scenario, the gaps of this run, and the verdict. */
+/** Helpers for the short summary of a race or a drill: a row for each scenario, the coverage gaps, and the verdict. */
 import type { Report } from '../output/report';
 import { type Colours, oneLine } from '../terminal/text';
 
@@ -6,11 +6,11 @@ export interface Row {
   readonly status: string;
   readonly name: string;
   readonly remark?: string | undefined;
-  /** A line each, below the row. */
+  /** Extra lines to print below the row. */
   readonly notes?: readonly string[];
 }
 
-/** A longer name does not push the remarks of the other rows aside. */
+/** A longer name overflows its column instead of widening it for all rows. */
 const widestName = 50;
 
 export function rowLines(rows: readonly Row[], colours: Colours): readonly string[] {
@@ -28,16 +28,16 @@ export function rowLines(rows: readonly Row[], colours: Colours): readonly strin
   ]);
 }
 
-/** Empty blocks are left out. */
+/** Joins blocks of lines with a blank line between them, skipping empty blocks. */
 export const paragraphs = (blocks: readonly (readonly string[])[]): string =>
   `${blocks.flatMap((lines) => lines.join('\n') || []).join('\n\n')}\n`;
 
-/** `a, b and 3 more`. */
+/** Lists the first `most` names, as in `a, b and 3 more`. */
 export function firstOf(names: readonly string[], most: number): string {
   return `${names.slice(0, most).join(', ')}${names.length > most ? ` and ${names.length - most} more` : ''}`;
 }
 
-/** ` (1 in the baseline)`, or nothing. */
+/** Counts the hidden findings, as in ` (2 suppressed, 1 in the baseline)`. Returns '' if there are none. */
 export function hiddenIn({ summary: { suppressed, inBaseline } }: Report): string {
   const parts = [suppressed > 0 && `${suppressed} suppressed`, inBaseline > 0 && `${inBaseline} in the baseline`].filter(Boolean);
   return parts.length > 0 ? ` (${parts.join(', ')})` : '';

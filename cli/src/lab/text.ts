@@ -7,7 +7,7 @@ import { severityColour } from '../format/severity-colour';
 import { type Report, regionOf } from '../output/report';
 import { type Colours, oneLine } from '../terminal/text';
 
-/** The message and the place as `check` frames them. Without the source there is no code to show. */
+/** Renders a finding's message, location and code frame as `check` does. Omits the frame if the source is missing. */
 export function findingHead(report: Report, path: string, { rule, severity, message, range }: LintFinding, colours: Colours): string[] {
   const colour = severityColour(colours, severity);
   const { line, column } = regionOf(report, path, range).start;
@@ -20,19 +20,18 @@ export function findingHead(report: Report, path: string, { rule, severity, mess
   ];
 }
 
-/** How many results have each status. */
 export function amountsOf<Status extends string>(statuses: readonly Status[], results: readonly { readonly status: Status }[]) {
   return Object.fromEntries(statuses.map((status) => [status, results.filter((result) => result.status === status).length]));
 }
 
-/** `1 failed, 2 not run`. */
+/** Formats counts as `1 failed, 2 not run`. */
 export function describeAmounts(amounts: Readonly<Record<string, number>>): string {
   return Object.entries(amounts)
     .flatMap(([status, amount]) => (amount > 0 ? [`${amount} ${status.replace('-', ' ')}`] : []))
     .join(', ');
 }
 
-/** The first and the last steps of a long list, and what `gap` makes of `… 12 steps` between them. */
+/** Shortens a list to `most` steps by replacing its middle with `gap('… 12 steps')`. */
 export function withoutMiddle<Step>(steps: readonly Step[], most: number, gap: (text: string) => Step): readonly Step[] {
   if (steps.length <= most) return steps;
   return [...steps.slice(0, most / 2), gap(`… ${counted(steps.length - most, 'step')}`), ...steps.slice(-most / 2)];

@@ -1,4 +1,4 @@
-/** Linted files → the findings of a report, with paths as they are shown and the documents that they point into. */
+/** Collects lint results into a report's findings, with display paths and the documents that they refer to. */
 
 import path from 'node:path';
 import type { LintFinding } from '../../../core/lint/linter';
@@ -9,12 +9,12 @@ import { comparePaths, relativePath } from '../files/shown-paths';
 import { type Document, documentOf, type FileResult, type Findings, type ReportedFinding, type Suppressed } from '../output/report';
 import type { Target } from './find-targets';
 
-/** In the order of the report, those of one path in the order in which they came. */
+/** Sorts by path, as reports do. Items with the same path keep their order. */
 export function byPath(a: { readonly path: string }, b: { readonly path: string }): number {
   return comparePaths(a.path, b.path);
 }
 
-/** Gathers results, with the documents that they point into, and puts them in the order of their paths. */
+/** Returns a collector of lint results and their documents. `all` returns the results sorted by path. */
 export function collect(cwd: string, disk: RunDisk) {
   const results: FileResult[] = [];
   const documents = new Map<string, Document>();
@@ -67,7 +67,7 @@ function withShownPlaces<T extends ReportedFinding>(
   };
 }
 
-/** Where something related to a finding stands: its path is relative to the project. */
+/** Returns the absolute path of a finding's related location, whose own path is relative to the project. */
 export function placeOfRelated({ path: other }: Pick<Related, 'path'>, { file, settings }: Target): string {
   return other === undefined ? file : path.resolve(settings.root ?? path.dirname(file), other);
 }

@@ -1,11 +1,11 @@
-/** Which files of a run were understood: only those count as checked. */
+/** Tracks which files could be parsed, because only those count as checked. */
 import { lineStarts, positionAt } from '../../../core/text/positions';
 import type { ReadProblem } from '../../../core/text/problem';
 import type { Coverage, Note } from '../output/report';
 import type { FileLinter } from './file-linter';
 import type { Target } from './find-targets';
 
-/** Characters that a run parses only to find syntax errors. Parsing everything would make a large project much slower. */
+/** The number of characters per run to parse solely for syntax errors. Parsing everything would make a large project much slower. */
 const parseBudget = 200_000;
 
 export function createCoverage(linter: FileLinter) {
@@ -16,7 +16,7 @@ export function createCoverage(linter: FileLinter) {
   return {
     coverage: coverage as Coverage,
     notes,
-    /** Looks at each file once. `isParsed`: a rule needs its tree anyway. */
+    /** Checks a file for syntax problems, once. `isParsed` means that a rule needs its AST anyway, so it costs no budget. */
     examine({ file, shown, named, settings }: Target, text: string, isParsed: boolean): void {
       if (seen.has(file)) return;
       seen.add(file);

@@ -1,4 +1,4 @@
-/** The steps that one file goes through in a run. What they return is plain data and holds no IR, so the cache can stand in for each. */
+/** The steps of linting one file. Their results are plain data without IR, so each can be cached. */
 import type { Refusal } from '../../../core/lint/gate/change';
 import type { LintResult } from '../../../core/lint/linter';
 import type { Rule } from '../../../core/lint/rule';
@@ -11,21 +11,21 @@ import { type Offering, offersWith } from '../../../core/workspace/suggestions';
 import type { FileSettings } from '../../../core/workspace/workspace';
 import type { ReportedFinding } from '../output/report';
 
-/** A text at its place. */
+/** A file's text, with its settings and project. */
 export interface Job {
   readonly settings: FileSettings;
   readonly text: string;
   readonly project: ProjectFacts | undefined;
 }
 
-/** A text that some rules can speak about. */
+/** A file with the rules to run on it: `candidates` are those whose triggers match. */
 export interface LintJob extends Job {
   readonly candidates: readonly Rule[];
   /** The project at the commit of `--changed-since`. */
   readonly previous: ProjectFacts | undefined;
   /** Absent unless the report shows suggestions. */
   readonly offering: Offering | undefined;
-  /** Fixes are shown or applied, so they go through the gate. */
+  /** Whether fixes are shown or applied, and so must pass the gate. */
   readonly usesFixes: boolean;
 }
 
@@ -50,10 +50,10 @@ export function createFileLinter(linter: Linter): FileLinter {
   };
 }
 
-/** Each suggestion lints its file again, so only so many findings of a file get theirs. */
+/** Only this many findings per file get suggestions, because checking each suggestion lints the file again. */
 const mostSuggested = 100;
 
-/** The result with `offers` in place of `suggestions`, which would keep the file's IR in memory. */
+/** Replaces each finding's `suggestions`, which would keep the file's IR in memory, by prepared ones in `offers`. */
 function withOffers(linted: Linted, offering: Offering | undefined): LintResult {
   const { result } = linted;
   const failures = [...result.failures];

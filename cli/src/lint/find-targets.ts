@@ -1,4 +1,4 @@
-/** Which files are linted: the paths of the command line, walked, with what holds for each. */
+/** Expands the command line's paths to the files to lint, each with its settings. */
 import { statSync } from 'node:fs';
 import path from 'node:path';
 import { type Asked, withAsked } from '../../../core/lint/configuration';
@@ -14,17 +14,17 @@ import type { Note } from '../output/report';
 /** A file to lint. */
 export interface Target {
   readonly file: string;
-  /** Relative to the working directory. */
+  /** The path for reports, relative to the working directory. */
   readonly shown: string;
   /** Named on the command line: linted whatever the configuration excludes. */
   readonly named: boolean;
   readonly settings: FileSettings;
 }
 
-/** A target as it was named or found. */
+/** A target before its settings are looked up. */
 export type PlainTarget = Omit<Target, 'settings'>;
 
-/** Looks up what holds for a file. A configuration that is wrong is a Failure that names every place. */
+/** Looks up a file's settings. For an invalid configuration, throws a `Failure` that lists every error. */
 export async function targetOf(plain: PlainTarget, workspace: Workspace, asked: Asked, cwd: string): Promise<Target> {
   const settings = await workspace.settingsOf(plain.file, (configuration) => withAsked(configuration, asked));
   if (settings.configuration) refuseErrors(settings.configuration, cwd);
@@ -44,19 +44,19 @@ function refuseErrors({ file, text, errors, unreadable }: ConfigurationFile, cwd
 }
 
 export interface Found {
-  /** In the order of their shown paths, each file once, without what the configuration excludes. */
+  /** Sorted by display path, without duplicates or files that the configuration excludes. */
   readonly targets: readonly Target[];
-  /** How many it excludes. */
+  /** The number of files that the configuration excludes. */
   readonly excluded: number;
-  /** Places that the system would not let us look into. */
+  /** One note for each directory that could not be read. */
   readonly notes: readonly Note[];
 }
 
-/** The files of the arguments. A path that does not exist is a Failure. */
+/** Finds the files to lint at the given paths. Throws a `Failure` if a path does not exist. */
 export async function findTargets(args: readonly string[], workspace: Workspace, asked: Asked, cwd: string): Promise<Found> {
   const notes: Note[] = [];
   const found = new Map<string, PlainTarget>();
-  /** Where a place really is, with all links followed. */
+  /** Resolves the symbolic links in a path. */
   const realOf = async (place: string): Promise<string> => (await workspace.files.stat(place))?.real ?? place;
   const add = (file: string, real: string, named: boolean): void => {
     const known = found.get(real);

@@ -1,4 +1,4 @@
-/** The findings at paths, for those who do more with them than report them. */
+/** Lints paths for commands that process the findings further, such as `review`, `doctor` and `learn`. */
 
 import type { Asked } from '../../../core/lint/configuration';
 import type { Rule } from '../../../core/lint/rule';
@@ -18,17 +18,17 @@ import { openWorkspace, type RunWorkspace } from './open-workspace';
 export type Progress = (done: number, total: number) => void;
 
 interface Wanted {
-  /** Absent: all. */
+  /** The rules to run. Defaults to all. */
   readonly rules?: readonly Rule[];
-  /** What holds besides the configuration. */
+  /** Rule levels and a profile that override the configuration. */
   readonly asked?: Asked;
   readonly suggesting?: boolean;
   readonly progress?: Progress | undefined;
-  /** Which of the files are linted; absent: all. */
+  /** Filters the files to lint. Defaults to all. */
   choose?(targets: readonly Target[]): readonly Target[];
 }
 
-/** Lints the paths as they are configured. What cannot be read is noted. */
+/** Lints the paths with their configuration, and reports unreadable files through `note`. */
 export async function lintPaths(
   paths: readonly string[],
   { rules: wanted = rules, asked = { levels: new Map() }, choose = (targets) => targets, suggesting = false, progress }: Wanted,

@@ -1,4 +1,4 @@
-/** Targets → findings, and the texts that fixes make of them. */
+/** Lints the target files, and computes their fixed texts in memory. */
 
 import { setImmediate } from 'node:timers/promises';
 import { roleOf } from '../../../core/analysis/sources/file-role';
@@ -43,45 +43,45 @@ export interface FixedFile extends Fixed {
 
 export interface LintRun extends Coverage {
   readonly before: Findings;
-  /** With the fixes applied; the same as `before` when there are none. */
+  /** The findings that remain after the fixes; equal to `before` if there are no fixes. */
   readonly after: Findings;
   readonly fixes: readonly FixedFile[];
   readonly notes: readonly Note[];
-  /** Number of files that were understood and linted. */
+  /** Number of files that were fully checked. */
   readonly files: number;
-  /** Number of files that are no text to lint or could not be read. */
+  /** Number of files that are not lintable text or could not be read. */
   readonly skipped: number;
-  /** What was found in the past, in files with findings. */
+  /** For `--changed-since`: the base commit's findings in the files that have findings now. */
   readonly old: Old;
 }
 
 export interface LintRequest {
   readonly workspace: Workspace;
-  /** Of the workspace. */
+  /** The disk that `workspace` reads from. */
   readonly disk: RunDisk;
-  /** In the order of the report. */
+  /** Sorted in report order. */
   readonly targets: readonly Target[];
   readonly rules: readonly Rule[];
   readonly fixing?: Fixing;
-  /** The files that may be fixed; absent: all. */
+  /** The files that may be fixed. Defaults to all. */
   readonly fixable?: ReadonlySet<string>;
   /** The files at the commit of `--changed-since`. */
   readonly past?: PastWorkspace | undefined;
-  /** The flags that apply to the files of `past` too. */
+  /** Rule overrides from the command line, needed to lint the files of `past` in the same way. */
   readonly asked?: Asked;
   readonly cwd: string;
   readonly timings?: Timings;
   readonly threads?: Threads;
-  /** The paths of the files that were just lowered. */
+  /** The paths of the files most recently lowered to IR, which are linted first. */
   readonly lowered?: RunWorkspace['lowered'];
   readonly cache?: Cache | undefined;
-  /** The report shows suggestions. */
+  /** Whether the report shows suggestions. */
   readonly suggesting?: boolean;
-  /** The report has fixes, though it shows no suggestions. */
+  /** Whether the report includes fixes even without `suggesting`, as SARIF does. */
   readonly showsFixes?: boolean;
-  /** Is told what came of each file. */
+  /** Called with each file's result. */
   readonly watch?: (target: Target, linted: Linted) => void;
-  /** Is told how many of the targets are linted: first 0, then as each is done. */
+  /** Called with the number of linted targets: first with 0, then after each file. */
   readonly progress?: (done: number, total: number) => void;
 }
 
@@ -92,7 +92,7 @@ export async function lintTargets(request: LintRequest): Promise<LintRun> {
   const usesFixes = fixing !== 'none' || request.suggesting === true || request.showsFixes === true;
   const timedRules = rules.map(timings.timed);
   const linter = createLinter(timedRules, workspace);
-  // Whoever watches or times the rules wants to see them run.
+  // Bypass the result cache for `watch` and `--timings`, which need the rules to run.
   const steps =
     cache && !watch && timings === noTimings ? withCache(createFileLinter(linter), timedRules, cache) : createFileLinter(linter);
   const notes: Note[] = [];
@@ -101,7 +101,7 @@ export async function lintTargets(request: LintRequest): Promise<LintRun> {
   const before = collect(cwd, disk);
   const after = collect(cwd, disk);
   const fixes: FixedFile[] = [];
-  // Fixing lints a file again.
+  // A set rather than a counter, because fixing lints a file more than once.
   const done = new Set<string>();
   const markDone = ({ file }: Target) => request.progress?.(done.add(file).size, targets.length);
   request.progress?.(0, targets.length);
@@ -114,7 +114,9 @@ export async function lintTargets(request: LintRequest): Promise<LintRun> {
     return undefined;
   };
 
-  /** Of the targets those that a rule can speak about. */
+  /**
+   * Lints one project's targets. A file that triggers no rule is only checked for syntax and left out of the result, unless `watch` is set.
+   */
   const lintGroup = async (root: string | undefined, group: readonly Target[]): Promise<ReadonlyMap<string, Linted>> => {
     const found = new Map<string, Linted>();
     const texts = group.flatMap((target) => {
@@ -122,7 +124,7 @@ export async function lintTargets(request: LintRequest): Promise<LintRun> {
       return text === undefined ? [] : [{ target, text }];
     });
     const isCold = !cache || cache.of(root).isEmpty;
-    // Without a cache most of the code that runs is parsed, for its own findings or for those of other files.
+    // With a cold cache most non-test code gets parsed, for its own findings or those of other files, so start on it in the background.
     if (isCold)
       threads?.announce(texts.flatMap(({ target, text }) => (mayRun(target.settings) ? { path: target.settings.path, text } : [])));
     const project =
@@ -138,7 +140,8 @@ export async function lintTargets(request: LintRequest): Promise<LintRun> {
     const candidatesOf = onceFor(({ target: { settings }, text }: (typeof texts)[number]) =>
       timings.measure('find candidates', () => steps.candidates({ settings, text, project })),
     );
-    // The files that need no tree come first. Meanwhile another thread parses the wrappers that the others call.
+    // First find the candidate rules of files that need no parsing for that. Meanwhile a worker parses the wrappers that the other files
+    // call.
     for (const each of isCold && project ? texts : []) {
       const { settings } = each.target;
       if (!mayRun(settings) || !project?.code.mayCallWrappers(projects.sourceOf(root, settings.path, each.text))) candidatesOf(each);
@@ -156,13 +159,14 @@ export async function lintTargets(request: LintRequest): Promise<LintRun> {
     const needed = [...jobs].flatMap(([{ file, settings }, job]) =>
       steps.needsTree(job) ? { path: settings.path, text: codeOf(file, job.text) } : [],
     );
-    // Three quarters of the files with candidates are summarised, and few of the others. With a warm cache most summaries are stored.
+    // Summarise ahead only files with candidate rules: three quarters of them need a summary, and few others do. A warm cache already has
+    // most.
     threads?.announce(needed);
     threads?.summarise(isCold ? needed.filter(mayRun) : []);
     for (const { target } of unneeded) markDone(target);
     for (const target of loweredFirst([...jobs.keys()], request.lowered ?? [])) {
       const job = jobs.get(target) as LintJob;
-      // The IR of the files that the last one asked for is only freed between two turns of the event loop.
+      // Yield to the event loop: the IR loaded for the previous file can be freed only between turns.
       await setImmediate();
       try {
         const linted = timings.measure('run rules', () => steps.lint(job));
@@ -177,7 +181,7 @@ export async function lintTargets(request: LintRequest): Promise<LintRun> {
     return new Map([...jobs.keys()].flatMap(({ file }) => (found.has(file) ? [[file, found.get(file) as Linted]] : [])));
   };
 
-  /** Fixes the texts of a group, and returns what is left to say. */
+  /** Applies fixes to one project's files in memory, and returns the lint results after them. */
   const fixGroup = async (
     root: string | undefined,
     group: ReadonlyMap<string, Target>,
@@ -221,7 +225,7 @@ export async function lintTargets(request: LintRequest): Promise<LintRun> {
     }
     threads?.forget();
     cache?.save(root);
-    // The report needs the texts of files with findings, and `--changed-since` reads the others again.
+    // Free the texts of files without findings, which the report does not need. `--changed-since` reads them again, so it keeps all.
     if (!past) for (const file of group.keys()) if (!linted.get(file)?.result.findings.length) disk.release?.(file);
   }
   cache?.close();
@@ -232,7 +236,10 @@ export async function lintTargets(request: LintRequest): Promise<LintRun> {
   return { before: first, after: last, fixes, notes: [...notes, ...problems].sort(byPath), files, skipped: skipped.size, ...coverage, old };
 }
 
-/** A file that was just lowered for the findings of another comes next, while its IR is still kept. Empties `lowered`, which grows meanwhile. */
+/**
+ * Yields the targets, preferring one that was just lowered for another file's analysis, while its IR is still in memory. Drains `lowered`,
+ * which grows during iteration.
+ */
 function* loweredFirst(targets: readonly Target[], lowered: string[]): Iterable<Target> {
   const pending = new Set(targets);
   const atPath = new Map(targets.map((target) => [target.settings.path, target]));
@@ -247,7 +254,7 @@ function* loweredFirst(targets: readonly Target[], lowered: string[]): Iterable<
 
 const mayRun = ({ path }: { readonly path: string }): boolean => path.endsWith('.ex') && roleOf(path) !== 'test';
 
-/** `mix.lock` has no findings of its own, but those of other files depend on its versions. */
+/** Warns about a malformed `mix.lock`. It has no findings of its own, but findings in other files depend on its versions. */
 function lockNotes(root: string, { workspace, disk, cwd }: LintRequest): readonly Note[] {
   const shown = relativePath(cwd, placeIn(root, 'mix.lock'));
   const source = disk.read(placeIn(root, 'mix.lock'));
@@ -257,7 +264,7 @@ function lockNotes(root: string, { workspace, disk, cwd }: LintRequest): readonl
   return problem ? [problemNote(shown, text ?? '', problem)] : [];
 }
 
-/** What was found in the past: in the files `shown`, and in those from which findings of `now` may have moved. */
+/** Lints the base commit's version of the files in `shown`, and of the files that findings in `now` may have moved from. */
 async function findOld(now: Findings, shown: ReadonlySet<string>, request: LintRequest, past: PastWorkspace): Promise<Old> {
   const { rules, cwd, asked = { levels: new Map() } } = request;
   const { workspace, disk, commit } = past;
@@ -286,7 +293,7 @@ async function findOld(now: Findings, shown: ReadonlySet<string>, request: LintR
   return oldAndMoved((await lintTargets({ workspace, disk, targets, rules, cwd })).before, now, changedTexts);
 }
 
-/** The targets of each project, by file. */
+/** Groups the targets by project root, then by file. */
 function byProject(targets: readonly Target[]): ReadonlyMap<string | undefined, ReadonlyMap<string, Target>> {
   const groups = new Map<string | undefined, Map<string, Target>>();
   for (const target of targets) {

@@ -1,4 +1,4 @@
-/** Findings that came to a file with their code: the file was moved, or the function was. */
+/** Recognises findings that moved with their file or function, so that `--changed-since` does not report them as new. */
 import { onceFor } from '../../../core/elixir/facts';
 import type { LintFinding } from '../../../core/lint/linter';
 import { nameOf } from '../../../core/workspace/places';
@@ -10,13 +10,13 @@ interface Placed {
   readonly path: string;
   readonly finding: LintFinding;
   readonly fingerprint: string;
-  /** The rule and the code that it points at. */
+  /** The rule id and the flagged code, as a key for matching findings across files. */
   readonly subject: string;
   /** The whole text of its file. */
   readonly text: string;
 }
 
-/** By shown path, the present texts of files that are new or different; empty for a deleted one. */
+/** The current text of each new or modified file, by display path; '' for a deleted file. */
 export type ChangedTexts = ReadonlyMap<string, string>;
 
 const levelled = (text: string): string => text.replace(/\s+/g, ' ');
@@ -31,7 +31,9 @@ function placedIn(findings: Findings): readonly Placed[] {
   });
 }
 
-/** Whether a former text has the code of a finding in a changed file. No other needs linting to find moves. */
+/**
+ * Returns a test for whether an old text contains the code of a finding in a changed file. Only such texts need linting to detect moves.
+ */
 export function mayBeOrigin(now: Findings, changed: ChangedTexts): (text: string) => boolean {
   const codes = new Set(placedIn(now).flatMap(({ path, text, finding }) => (changed.has(path) ? codeOf(text, finding) : [])));
   return (text) => {
@@ -46,7 +48,10 @@ const clausesIn = (text: string): readonly string[] =>
 
 const functionOf = onceFor(({ text, finding }: Placed) => ({ name: clausesIn(text.slice(0, finding.range.end)).at(-1) }));
 
-/** The old findings, with each moved one under its present fingerprint too. One old finding accounts for one, so a copy is new. */
+/**
+ * Returns the base commit's findings, adding each moved one under its current fingerprint. An old finding matches at most once, so a copy
+ * counts as new.
+ */
 export function oldAndMoved(then: Findings, now: Findings, changed: ChangedTexts): Old {
   const old = new Map(oldFindings(then));
   const present = placedIn(now);
@@ -73,7 +78,7 @@ export function oldAndMoved(then: Findings, now: Findings, changed: ChangedTexts
     for (const to of present) {
       if (old.has(to.fingerprint) || !changed.has(to.path)) continue;
       const alike = bySubject.get(to.subject) ?? [];
-      // Of equal findings in one file, the last fingerprint goes, whichever of them has left.
+      // Among identical findings in a file, the last fingerprint disappears no matter which one moved, so test all of them.
       const from = alike.find((one) => gone.has(one) && alike.some((twin) => twin.path === one.path && isMove(twin, to)));
       if (!from) continue;
       gone.delete(from);

@@ -1,4 +1,4 @@
-/** The workspace of one run: the working directory and the paths that are named, on the disk. */
+/** Opens the workspace for one run, covering the working directory and the paths given as arguments. */
 
 import path from 'node:path';
 import { createExtractor } from '../../../core/elixir/extract';
@@ -15,9 +15,9 @@ import { noTimings, type Timings } from './timings';
 export interface RunWorkspace {
   readonly workspace: Workspace;
   readonly disk: RunDisk;
-  /** The paths of the files that were lowered, the latest last. */
+  /** The paths of the files that were lowered to IR, most recent last. */
   readonly lowered: string[];
-  /** The same at another commit. */
+  /** The workspace at the base commit of `--changed-since`. */
   readonly past?: PastWorkspace;
 }
 
@@ -35,7 +35,10 @@ interface RunOptions {
   readonly past?: Past | undefined;
 }
 
-/** Ten times what the editor keeps: a run is short, and would otherwise lower a third of its files twice. */
+/**
+ * How many characters of source keep their IR in memory. Ten times the editor's limit: a run is short, and would otherwise lower a third of
+ * its files twice.
+ */
 const keptText = 4_000_000;
 
 export async function openWorkspace(cwd: string, named: readonly string[], options: RunOptions = {}): Promise<RunWorkspace> {
@@ -63,7 +66,7 @@ export async function openWorkspace(cwd: string, named: readonly string[], optio
   });
   if (!past) return open(disk, options.cache);
   const before = pastDisk(past, disk);
-  // What is asked for on the command line holds for both.
+  // The current `--config` file applies to the base commit too.
   if (configuration !== undefined) before.put(configuration, disk.read(configuration));
   return { ...open(disk, options.cache), past: { ...open(before), commit: past } };
 }

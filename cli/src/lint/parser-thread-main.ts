@@ -1,4 +1,4 @@
-/** What another thread runs: it parses its batch, and then summarises those of its files that are wanted. */
+/** The entry point of a parser thread. It parses its batch, then summarises the files that the main thread requests. */
 import { workerData } from 'node:worker_threads';
 import { hasMacro, macrosIn, type Use } from '../../../core/analysis/sources/macros';
 import { summarise } from '../../../core/analysis/summaries/summary';
@@ -37,7 +37,7 @@ function summariseAll(wanted: Wanted, extract: Extract): void {
         return macros.broughtBy(...use);
       },
     });
-    // A summary has its own limit of steps only within a budget. The main thread decides about one that reaches the limit.
+    // The summary's own step limit applies only inside `withBudget`. A summary that hits it is left to the main thread.
     withBudget(1, () => {
       const summary = summarise(file);
       if (!summary.broken) send({ index, summary: encode(summary), uses: asked.map((use) => [use, broughtBy(macros, use)]) });

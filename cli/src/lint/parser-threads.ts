@@ -1,6 +1,6 @@
 /**
- * Other threads parse the files that this one is about to need, and then summarise them. They know no rule, and a summary is taken only if it was made
- * under this thread's macros, so their number changes no finding.
+ * Worker threads parse and summarise files before the main thread needs them. They run no rules, and a summary is used only if its `use`
+ * expansions match the main thread's, so the number of threads never changes a finding.
  */
 import { availableParallelism } from 'node:os';
 import { MessageChannel, receiveMessageOnPort, Worker } from 'node:worker_threads';
@@ -12,25 +12,30 @@ import { decode } from '../cache/encoding';
 import { type Batch, done, type File, type Result, type Summarised, taken, type Wanted, waiting } from './thread-protocol';
 
 export interface Threads {
-  /** The files will probably be asked for, in about this order. */
+  /** Starts parsing, in the background, files that will probably be needed in roughly this order. */
   announce(files: readonly File[]): void;
-  /** Of the files that were announced so far, these are worth a summary. Only the first call for them counts. */
+  /** Asks the workers to summarise these announced files. Each worker acts only on the first request that it gets. */
   summarise(files: readonly File[]): void;
-  /** `parse` is used where no thread has got to it. The tree is kept: it is small, and the IR is not. */
+  /**
+   * Returns a worker's parse tree, or calls `parse` if no worker has started on the text. Trees are cached: unlike the IR, they are small.
+   */
   treeOf(text: string, parse: (text: string) => PackedTree): PackedTree;
-  /** Never waits: a summary that is not there yet is left to this thread. */
+  /** Returns a worker's summary if it is ready. Never blocks: otherwise the main thread computes it. */
   readonly derivedAhead: NonNullable<Tuning['derivedAhead']>;
-  /** Frees all results, and ends the work on those that nobody has asked for. */
+  /** Frees all results, and cancels the work that has not started. */
   forget(): void;
 }
 
-/** Characters for which another thread is worth its start. */
+/** Below this many characters to parse, a worker is not worth its startup cost. */
 const worthwhile = 200_000;
 
-/** Milliseconds after which a text that another thread has begun is parsed here: that thread may have died. */
+/** How long to wait for a worker's parse before parsing on the main thread, in case the worker has died. */
 const patience = 2_000;
 
-/** `jobs` counts this thread too. By default there is one more at most: each costs memory, and the rules keep this one busy for longer. */
+/**
+ * `jobs` includes the main thread. The default is at most one worker: each costs memory, and the main thread's rules take longer than the
+ * parsing anyway.
+ */
 export function createThreads(program: string, jobs: number | undefined): Threads {
   const most = (jobs ?? Math.min(availableParallelism(), 2)) - 1;
   const announced = new Map<string, Omit<Batch, 'port'> & { readonly index: number }>();
@@ -88,7 +93,7 @@ export function createThreads(program: string, jobs: number | undefined): Thread
       receive();
       const made = summaries.get(text);
       summaries.delete(text);
-      // Asking also records each `use` for the cache, as lowering the file would.
+      // Comparing the expansions also records each `use` for the cache, as lowering the file would.
       return made?.uses.every(([use, brought]) => broughtBy(macros, use) === brought) ? decode(made.summary) : undefined;
     },
     forget() {
@@ -104,12 +109,12 @@ export function createThreads(program: string, jobs: number | undefined): Thread
   };
 }
 
-/** Returns the batch with this thread's end of the channel. */
+/** Starts a worker, and returns its batch with the main thread's end of the channel. */
 function start(program: string, work: Omit<Batch, 'port'>): Batch {
   const { port1, port2 } = new MessageChannel();
   const workerData: Batch = { ...work, port: port2 };
   const worker = new Worker(program, { workerData, transferList: [port2], resourceLimits: { maxYoungGenerationSizeMb: 8 } });
-  // What it leaves undone is done here, where a failure is reported with its file.
+  // Ignore a worker's crash: the main thread does the remaining work, and reports any failure with its file.
   worker.on('error', () => undefined).unref();
   return { ...work, port: port1 };
 }

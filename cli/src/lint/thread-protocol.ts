@@ -1,4 +1,4 @@
-/** What the main thread and the parser threads share and send. */
+/** The shared state and messages between the main thread and the parser threads. */
 import type { MessagePort } from 'node:worker_threads';
 import type { Use } from '../../../core/analysis/sources/macros';
 import type { PackedTree } from '../../../core/elixir/read';
@@ -9,14 +9,14 @@ export interface File {
   readonly text: string;
 }
 
-/** What a thread is started with. It ends when no file is left, which frees its memory. */
+/** A parser thread's `workerData`. The thread exits when no file is left, which frees its memory. */
 export interface Batch {
   readonly files: readonly File[];
-  /** The state of each file's parse, shared by all threads: `waiting`, `taken` or `done`. */
+  /** The state of each file's parse, shared by all threads: `stateWaiting`, `stateTaken` or `stateDone`. */
   readonly parsing: Int32Array;
-  /** The state of each file's summary: `waiting`, or `done` once a thread has begun it. */
+  /** The state of each file's summary: `stateWaiting`, or `stateDone` once a thread has claimed it. */
   readonly summarising: Int32Array;
-  /** Where it sends each `Result`, and receives what is `Wanted`. */
+  /** The worker sends each `WorkerResult` on this port, and receives a `SummaryRequest`. */
   readonly port: MessagePort;
 }
 
@@ -30,6 +30,6 @@ export type Result = { readonly index: number } & ({ readonly tree: PackedTree }
 export interface Summarised {
   /** Encoded as the cache stores it, so that a summary which nobody asks for is never decoded. */
   readonly summary: Uint8Array;
-  /** What each `use` in the file brought. The thread knows only the macros of its batch. */
+  /** The expansion that the worker assumed for each `use`. It may be wrong, because a worker knows only the macros in its batch. */
   readonly uses: readonly (readonly [use: Use, brought: string])[];
 }

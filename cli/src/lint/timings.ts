@@ -4,11 +4,11 @@ import type { Finding, Rule } from '../../../core/lint/rule';
 import { counted } from '../../../core/text/words';
 
 export interface Timings {
-  /** Runs `step` and counts its time under `name`, without that of the steps within it. */
+  /** Runs `step` and adds its duration to `name`, excluding nested steps. */
   measure<T>(name: string, step: () => T): T;
-  /** The same rule, with the time of its runs counted. */
+  /** Wraps a rule so that its running time is measured. */
   timed(rule: Rule): Rule;
-  /** The steps, then the slowest rules; milliseconds. */
+  /** Formats the time of each step and of the slowest rules, in milliseconds. */
   describe(): string;
 }
 
@@ -17,12 +17,12 @@ const slowest = 10;
 export function createTimings(): Timings {
   const steps = new Map<string, number>();
   const rules = new Map<string, number>();
-  /** Rules that did not finish, and with how many files. */
+  /** The number of files on which each rule did not finish, by rule id. */
   const unfinished = new Map<string, number>();
-  /** Time of the steps within each of the steps that run now. */
+  /** A stack with one entry per running step: the time spent so far in its nested steps. */
   const within = [0];
 
-  /** Runs `step`, tells `record` its own time, and counts for the step around it what `outer` says. */
+  /** Runs `step` and passes its exclusive time to `record`. `outer` returns how much time to deduct from the enclosing step. */
   function run<T>(step: () => T, record: (own: number) => void, outer: (whole: number, inner: number) => number): T {
     const start = performance.now();
     within.push(0);
@@ -45,7 +45,7 @@ export function createTimings(): Timings {
       ),
     timed: (rule) => ({
       ...rule,
-      // What it said before it failed is handed on.
+      // If the rule throws, its findings so far are still yielded.
       *check(file, context) {
         const found: Finding[] = [];
         try {

@@ -1,4 +1,4 @@
-/** Command lines: one table of flags says what is parsed and what the help shows. */
+/** Argument parsing. One table of flags drives both the parser and the help text. */
 import { parseArgs } from 'node:util';
 import { amountOf, type Limit, limits } from '../../../core/text/limits';
 import { didYouMean } from '../../../core/text/nearest';
@@ -7,10 +7,10 @@ import { Failure } from '../failure';
 import { flagsOfCommands } from './known-names';
 
 export interface Flag {
-  /** What the value is called in the help; absent for a flag without a value. */
+  /** The value's placeholder in the help, such as `PATH`. Absent for a boolean flag. */
   readonly value?: string;
   readonly repeatable?: boolean;
-  /** The value may be left out: then the flag is there without one. */
+  /** Whether the flag may be given without its value. */
   readonly optional?: boolean;
   readonly short?: string;
   readonly help: string;
@@ -19,7 +19,7 @@ export interface Flag {
 export type Flags = Readonly<Record<string, Flag>>;
 
 export interface Parsed {
-  /** As they were given. */
+  /** The raw arguments. */
   readonly args: readonly string[];
   readonly positionals: readonly string[];
   has(flag: string): boolean;
@@ -29,7 +29,6 @@ export interface Parsed {
   values(flag: string): readonly string[];
 }
 
-/** Every command has it. */
 export const helpFlag: Flags = { help: { short: 'h', help: 'show this help' } };
 
 /** Reads the arguments that follow a command's name. Throws a Failure for a flag that the command does not have or that is used wrongly. */
@@ -72,16 +71,16 @@ export function parseArguments(args: readonly string[], flags: Flags): Parsed {
   };
 }
 
-/** What an unknown flag may stand for: a format, a flag of this command, or one of another. */
+/** Returns a hint for an unknown flag, which may be a format's name, another command's flag, or a typo. */
 function adviceFor(name: string, rawName: string, flags: Flags): string {
-  // The help of `--format` begins with the formats.
+  // Take the format names from the start of the help text of `--format`.
   const [formats = ''] = flags.format?.help.split('(') ?? [];
   if (formats.split(/,? or |[,\s]+/).includes(name)) return ` Did you mean \`--format ${name}\`?`;
   const owners = Object.entries(flagsOfCommands).flatMap(([command, names]) => (names.includes(name) ? `\`netsplit ${command}\`` : []));
   return `${owners.length > 0 ? ` It is a flag of ${enumerated(owners)}.` : ''}${didYouMean(rawName, namesOf(flags))}`;
 }
 
-/** The arguments with every optional value that was left out as an empty one, so that what follows is not taken for it. */
+/** Rewrites `--flag` to `--flag=` where an optional value is omitted, so that the next argument is not consumed as its value. */
 function withEmptyValues(args: readonly string[], flags: Flags): string[] {
   const end = args.indexOf('--');
   return args.map((argument, index) => {
@@ -92,19 +91,19 @@ function withEmptyValues(args: readonly string[], flags: Flags): string[] {
   });
 }
 
-/** The value of a flag that is one of `choices`, else `fallback`. */
+/** Returns a flag's value, or `fallback` if it is absent. Throws a `Failure` unless the value is in `choices`. */
 export function choiceOf<T extends string>(parsed: Parsed, flag: string, choices: readonly T[], fallback: T): T {
   const value = parsed.value(flag);
   return value === undefined ? fallback : asChoice(value, choices, `\`--${flag}\``);
 }
 
-/** `--format`, else `fallback`. That also stands for `pretty` and `text` where a command has neither. */
+/** Returns `--format`, or `fallback` if it is absent. `pretty` and `text` also select `fallback` in a command that has neither. */
 export function formatOf<T extends string>(parsed: Parsed, formats: readonly T[], fallback: T): T {
   const value = parsed.value('format') ?? fallback;
   return isForPeople(value) && !formats.some(isForPeople) ? fallback : asFormat(value, formats, '`--format`');
 }
 
-/** `pretty` and `text` are two names of the format for people. */
+/** `pretty` and `text` are synonyms for the human-readable format. */
 const isForPeople = (format: string): boolean => format === 'pretty' || format === 'text';
 
 export function asFormat<T extends string>(value: string, formats: readonly T[], where: string): T {
@@ -123,7 +122,7 @@ export function requireWith(parsed: Parsed, flag: string, needed: readonly strin
     throw new Failure(`\`--${flag}\` requires ${needed.map((name) => `\`--${name}\``).join(' or ')}.`);
 }
 
-/** `value` as one of `choices`; `where` begins the sentence of the error. */
+/** Returns `value` if it is in `choices`. Otherwise throws a `Failure` whose message starts with `where`. */
 export function asChoice<T extends string>(value: string, choices: readonly T[], where: string): T {
   const choice = choices.find((candidate) => candidate === value);
   if (choice === undefined)
@@ -160,7 +159,7 @@ export function describeFlags(flags: Flags): string {
   return describeRows(rows);
 }
 
-/** Two columns, the second wrapped at its own line breaks. */
+/** Aligns rows in two columns. Further lines of the second column are indented to match. */
 export function describeRows(rows: readonly (readonly [string, string])[]): string {
   const width = Math.max(...rows.map(([left]) => left.length)) + 2;
   return rows.map(([left, right]) => `  ${left.padEnd(width)}${right.replaceAll('\n', `\n  ${' '.repeat(width)}`)}`).join('\n');

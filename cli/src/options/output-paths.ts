@@ -1,4 +1,4 @@
-/** The files that flags name for a run to write. A wrong path should not show only after a long run. */
+/** Validates output paths up front, so that a wrong one is not discovered after a long run. */
 import path from 'node:path';
 import { reasonOf } from '../../../host/disk';
 import { Failure } from '../failure';
@@ -6,10 +6,10 @@ import { checkWritable, placeOf } from '../files/atomic-write';
 import { relativePath } from '../files/shown-paths';
 import type { Parsed } from './arguments';
 
-/** What each flag writes, for people. */
+/** The name of each flag's output in error messages. */
 export const writtenBy = { history: 'the history', html: 'the picture', 'write-baseline': 'the baseline', 'output-file': 'the report' };
 
-/** Throws a Failure unless each file can be written, and is named for nothing else. */
+/** Throws a `Failure` if an output file is not writable, or is also another input or output of the command. */
 export function checkOutputFiles(parsed: Parsed, cwd: string): void {
   if (!Object.keys(writtenBy).some(parsed.has)) return;
   const named = new Map(parsed.positionals.map((file) => [realPlace(path.resolve(cwd, file), cwd), 'an argument']));
@@ -34,7 +34,7 @@ function realPlace(file: string, cwd: string): string {
   }
 }
 
-/** Turns what `write` throws into a Failure. `what` is the file for people: `the history`. */
+/** Calls `write`, and converts any error to a `Failure`. `what` names the file in the message, such as `the history`. */
 export function writing<T>(what: string, file: string, cwd: string, write: (absolute: string) => T): T {
   const absolute = path.resolve(cwd, file);
   try {

@@ -1,4 +1,4 @@
-/** Which Mix project a command line names. */
+/** Finds the Mix project that a command-line argument refers to. */
 import { existsSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { reasonOf, slashed } from '../../../host/disk';
@@ -16,7 +16,7 @@ export function isDirectory(given: string, cwd: string): boolean {
   }
 }
 
-/** The directory that a path is, or that it is in. A path that does not exist is a Failure. */
+/** Returns the absolute path of a directory, or of a file's parent. Throws a `Failure` if the path does not exist. */
 export function directoryAt(given: string, cwd: string): string {
   const absolute = slashed(path.resolve(cwd, given));
   try {
@@ -40,7 +40,7 @@ export async function projectAt(given: string, cwd: string, { workspace }: RunWo
   return root;
 }
 
-/** For a command whose arguments are the paths of projects, `--project` is one more way to write one. */
+/** Returns the path arguments, accepting `--project PATH` as an alternative to them. */
 export function pathsOf(parsed: Parsed): readonly string[] {
   const [first] = parsed.positionals;
   if (first === undefined) return parsed.values('project');

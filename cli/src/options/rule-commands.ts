@@ -2,7 +2,7 @@
 import { labRule } from '../../../core/lint/lab-rules';
 import { causeIds } from './known-names';
 
-/** No two kinds of run report the same rule. */
+/** Each rule is reported by exactly one of these. */
 export const runKinds = ['check', 'doctor', 'race', 'drill', 'drill --from-tests'] as const;
 
 export type RunKind = (typeof runKinds)[number];

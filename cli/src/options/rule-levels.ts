@@ -1,4 +1,4 @@
-/** What the command line says of rules. */
+/** Parses and validates the rule ids and levels on the command line. */
 
 import type { Level } from '../../../core/lint/configuration';
 import { levels } from '../../../core/lint/configuration';
@@ -25,14 +25,14 @@ export function parseLevels(values: readonly string[], rules: readonly Rule[]): 
   return overrides;
 }
 
-/** The sentence for a rule of another command. */
+/** Returns the error message for a rule that another command reports, or undefined if the id is unknown. */
 function foreignRule(where: string, id: string): string | undefined {
   const command = commandOfRule(id);
   if (command === 'check' && !checkRules.some((rule) => rule.id === id)) return undefined;
   return `\`${where}\`: this command does not report \`${id}\`; \`netsplit ${command}\` does.`;
 }
 
-/** The sentence for a rule id that no rule has; `where` is what the user wrote. */
+/** Returns the error message for an unknown rule id. `where` is the argument that the user typed. */
 export function unknownRule(where: string, id: string, rules: readonly Rule[]): string {
   const meant = didYouMean(
     id,

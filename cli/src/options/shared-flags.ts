@@ -5,7 +5,7 @@ import type { Host } from '../terminal/host';
 import { noStatusLine, type StatusLine } from '../terminal/status-line';
 import { describeFlags, type Flags, helpFlag, type Parsed } from './arguments';
 
-/** Of every command that reads a project. */
+/** The flags shared by the commands that read a project. */
 export const projectFlags: Flags = {
   project: { value: 'PATH', help: 'the directory of the Mix project (default: the working directory)' },
   config: { value: 'PATH', help: 'use this configuration for all files\n(default: the nearest .netsplit.json above each file)' },
@@ -46,7 +46,7 @@ ${describeFlags(shared)}
 Exit status: 0 no findings at or above --fail-on; 1 findings; 2 could not run, or could not tell.`;
 }
 
-/** The status line, or one that shows nothing. */
+/** Returns the host's status line, or a no-op if it has none or `--no-progress` is given. */
 export function statusLineOf(parsed: Parsed, host: Pick<Host, 'statusLine'>): StatusLine {
   return (parsed.has('no-progress') ? undefined : host.statusLine) ?? noStatusLine;
 }

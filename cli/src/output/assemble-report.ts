@@ -1,4 +1,4 @@
-/** Findings → a report: without those that a baseline knows, and with the summary. */
+/** Builds a report from findings: applies the baseline, and computes the summary. */
 
 import type { Severity } from '../../../core/lint/rule';
 import { rules } from '../../../core/rules/index';
@@ -12,7 +12,10 @@ import type { Reporting } from './destinations';
 import { type Coverage, type Findings, foldedByCause, type Note, type Report } from './report';
 import { readTool } from './tool-info';
 
-/** What there is to report once what is known has been left out, or written down. */
+/**
+ * Removes the findings that are in the baseline or at the base commit. With `--write-baseline`, saves all findings there instead of
+ * reporting them.
+ */
 export function compare(
   findings: Findings,
   old: Old,

@@ -26,19 +26,22 @@ import { commandOfRule, type RunKind, runKindOfRule, runKinds } from '../options
 import type { Reporting } from './destinations';
 import { type Findings, findingsOf, severities } from './report';
 
-/** The baseline that applies to a file, by its shown path. */
+/** Returns the baseline that applies to a file, given its display path. */
 export type BaselineOf = (shown: string) => Baseline | undefined;
 
-/** Findings without those that are known. */
+/** The findings that remain after comparison with the baseline and the base commit. */
 export interface Compared {
   readonly findings: Findings;
-  /** How many are in the baseline. */
+  /** The number of findings that the baseline hides. */
   readonly known: number;
-  /** By the file of a baseline: how many of its entries for `check` in linted files are no longer found, if any. */
+  /** The number of stale entries per baseline file: findings of `check`, in linted files, that no longer occur. */
   readonly gone: ReadonlyMap<string, number>;
 }
 
-/** The baseline that the flags choose for all files, which may be none. Undefined if they leave that to the configuration. */
+/**
+ * Returns the baseline lookup for `--baseline`, `--no-baseline` or `--write-baseline`. Undefined without these flags: the configuration
+ * then decides.
+ */
 export function baselineOfFlags(
   { baseline: given, ignoresBaseline }: Pick<Reporting, 'baseline' | 'ignoresBaseline'>,
   cwd: string,
@@ -49,7 +52,7 @@ export function baselineOfFlags(
   return () => baseline;
 }
 
-/** The baselines that the configurations of these files name. One that is missing or not valid is a Failure. */
+/** Loads the baseline that each file's configuration names. Throws a `Failure` if one is missing or invalid. */
 export async function configuredBaselines(workspace: Workspace, paths: readonly string[], cwd: string): Promise<BaselineOf> {
   const byPath = new Map<string, Baseline>();
   for (const shown of paths) {
@@ -78,7 +81,10 @@ function readBaseline(given: string, cwd: string): Baseline | BrokenBaseline {
   return 'reason' in decoded ? { file, problem: 'is not valid', reason: `it is ${decoded.reason}` } : parseBaseline(file, decoded.text);
 }
 
-/** Replaces the entries of `command` with all findings, in their order. Returns their number, and that of the entries of other commands. */
+/**
+ * Replaces the baseline's entries for `command` with these findings. Returns how many were written, and how many entries of other commands
+ * were kept.
+ */
 export function writeBaseline(
   given: string,
   cwd: string,
@@ -96,7 +102,7 @@ export function writeBaseline(
   return { written: own.length, kept: findings.length - own.length };
 }
 
-/** What was found at another commit, by fingerprint, and how much it weighed there. */
+/** The severity of each finding at the base commit, by fingerprint. */
 export type Old = ReadonlyMap<string, Severity>;
 
 export function oldFindings(all: Findings): Old {
@@ -104,7 +110,10 @@ export function oldFindings(all: Findings): Old {
   return new Map(findingsOf(all).map(({ path: shown, finding }) => [fingerprintOf(shown, finding), finding.severity]));
 }
 
-/** Leaves out what the baseline has, and what is old and weighs no more now. `linted` are the shown paths of the files that were looked at. */
+/**
+ * Removes findings that are in the baseline, or that the base commit had at the same or a higher severity. `linted` has the display paths
+ * of all linted files.
+ */
 export function withoutKnown(all: Findings, old: Old, baselineOf: BaselineOf, linted: readonly string[], cwd: string): Compared {
   const fingerprintOf = createFingerprints(all);
   const formerPlacesOf = onceFor(({ file, entries }: Baseline) => formerPlacesIn(entries, all, (shown) => named(shown, file, cwd)));
@@ -138,7 +147,10 @@ function countGone(found: ReadonlySet<BaselineEntry>, baselineOf: BaselineOf, li
   return gone;
 }
 
-/** A fingerprint counts the equal texts before it, so the former places are taken as a report had them: each once, in the order of their files. */
+/**
+ * Returns a test for whether the baseline has a finding under all its `formerPlaces`. A fingerprint depends on the identical code before
+ * it, so each place is fingerprinted once, in source order, as in the original report.
+ */
 function formerPlacesIn(baseline: Baseline['entries'], all: Findings, name: (shown: string) => string): (finding: LintFinding) => boolean {
   const placesOf = (finding: LintFinding) =>
     (finding.formerPlaces ?? []).map(({ path: shown, range }) => ({

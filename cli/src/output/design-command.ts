@@ -1,4 +1,4 @@
-/** *Design this…* on the command line: the call of `netsplit decide` for a finding. */
+/** Builds the `netsplit decide` command for a finding: the equivalent of the editor's *Design this…* action. */
 import { designKindOf } from '../../../core/workspace/design';
 import type { KindId } from '../../../design/decide/ids';
 import { quoted } from '../terminal/text';
@@ -7,9 +7,9 @@ import type { ReportedFinding } from './report';
 export interface DesignCommand {
   readonly kind: KindId;
   readonly name?: string;
-  /** Relative to the working directory; absent where it is that directory. */
+  /** The project's path relative to the working directory; absent if they are the same. */
   readonly project?: string;
-  /** For a POSIX shell in the working directory. */
+  /** The command line, quoted for a POSIX shell, to run in the working directory. */
   readonly command: string;
 }
 

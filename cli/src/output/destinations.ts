@@ -1,4 +1,4 @@
-/** The flags that say where a report goes and when it fails, and the files that they ask for. */
+/** Reads the flags for output files, baselines and `--fail-on`, and writes the output files. */
 
 import path from 'node:path';
 import type { Severity } from '../../../core/lint/rule';
@@ -16,7 +16,7 @@ export interface Reporting {
   readonly outputs: readonly { readonly format: FormatName; readonly path: string }[];
   readonly listsSuppressed: boolean;
   readonly baseline: string | undefined;
-  /** The baseline of the configuration does not apply. */
+  /** Whether to ignore the baseline that the configuration names. */
   readonly ignoresBaseline: boolean;
   readonly writeBaseline: string | undefined;
   readonly failOn: Severity | 'never';

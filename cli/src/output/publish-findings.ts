@@ -20,31 +20,31 @@ import type { Findings, Note, Report, ReportedRule, Summary } from './report';
 export interface Outcome {
   readonly findings: Findings;
   readonly baselineOf: BaselineOf;
-  /** Why the run cannot say that nothing was found. */
+  /** Reasons that the run cannot count as a pass, even without findings. */
   readonly problems?: readonly Note[];
-  /** `pretty` and `remarks` state the problems, so stderr need not. */
+  /** Whether `pretty` and `remarks` already include the problems, so that they are not repeated on stderr. */
   readonly statesProblems?: boolean | undefined;
-  /** It ended early, so its findings are no baseline. */
+  /** Whether the run ended early. Its findings are then incomplete, and must not be saved as a baseline. */
   readonly hasStopped?: boolean;
-  /** Joins the findings of one cause, after the baseline has applied to each. */
+  /** Merges findings that share a cause. Runs after the baseline has been applied. */
   readonly fold?: ((findings: Findings) => Findings) | undefined;
   /** The summary line. */
   conclusion(summary: Summary, report: Report): string;
-  /** What follows that line on stderr, where the format has no room for it. */
+  /** Returns the lines to print after the summary on stderr, for formats other than `pretty`. */
   readonly remarks?: (report: Report) => readonly string[];
   pretty(report: Report, colours: Colours): string;
-  /** The last line of `pretty` in a file. On stdout the command writes its own. */
+  /** Returns the next-step advice that ends a `pretty` output file. On stdout the command prints its own. */
   readonly next?: ((report: Report) => string) | undefined;
   json(report: Report): string;
 }
 
 export interface Reporter {
   readonly asked: Asked;
-  /** The baselines of these files: that of the flags, or else those of their configurations. */
+  /** Returns the baseline lookup for these files, from the flags or else from each file's configuration. */
   baselinesOf(opened: RunWorkspace | undefined, paths: readonly string[]): Promise<BaselineOf>;
   /** The report of these findings, without a conclusion. It writes nothing, unless there is `--write-baseline`. */
   preview(outcome: Pick<Outcome, 'findings' | 'baselineOf' | 'fold' | 'problems'>): Report;
-  /** Writes the report to the files that the flags name, and in `format`, if there is one, to stdout. */
+  /** Writes the report to each `--output-file`, and to stdout in `format` unless that is undefined. */
   write(outcome: Outcome, format: FormatName | undefined): { readonly report: Report; readonly status: ExitStatus };
 }
 
@@ -60,7 +60,7 @@ export function openReporter(
   const reporting = readReporting(parsed, host, command, failOn);
   const givenBaseline = baselineOfFlags(reporting, host.cwd);
   const preview: Reporter['preview'] = ({ findings, baselineOf, fold = (all) => all, problems = [] }) => {
-    // A run sees only its own scenarios or logs, so it cannot say that a finding of the baseline is gone.
+    // Pass no linted files: a run sees only its own scenarios or logs, so it cannot conclude that a baseline entry is stale.
     const compared = compare(findings, new Map(), [], reporting, baselineOf, host);
     const counts = { files: findings.results.length, skipped: 0, incomplete: 0, templates: 0, nothingToCheck: 0 };
     return { ...reportOf(counts, { ...compared, findings: fold(compared.findings) }, problems, start, reporting, host), rules };
@@ -84,13 +84,13 @@ export function openReporter(
       if (format !== undefined) host.stdout.write(textOf(format, coloursFor(host.stdout, host.env)));
       if (format !== undefined && format !== 'pretty') host.note([report.conclusion, ...remarks(report)].join('\n'));
       writeOutputs(reporting, host, (name) => textOf(name, plain) + (name === 'pretty' && next ? `${next(report)}\n` : ''));
-      // A failure that was shown stands, whatever else could not run.
+      // A failing finding gives status 1, even if other parts of the run could not finish.
       return { report, status: statusOf({ ...report, notes: [] }, reporting.failOn) || (problems.length > 0 ? 2 : 0) };
     },
   };
 }
 
-/** The workspace of a directory, with `--config`. A configuration that is not valid is a Failure. */
+/** Opens a directory's workspace, honouring `--config`. Throws a `Failure` if the configuration is invalid. */
 export async function openConfigured(parsed: Parsed, directory: string, cwd: string): Promise<RunWorkspace> {
   const opened = await openWorkspace(cwd, [directory], { configuration: parsed.value('config') });
   const manifest = { file: path.resolve(cwd, directory, 'mix.exs'), shown: 'mix.exs', named: true };

@@ -1,4 +1,4 @@
-/** What a run has to say: plain data that the formats read. */
+/** The report model that all output formats read. */
 import { resolve } from 'node:path';
 import { folded, placesOf } from '../../../core/lint/causes';
 import type { LintFinding } from '../../../core/lint/linter';
@@ -11,20 +11,23 @@ import { safetyOf } from '../../../core/workspace/fixing';
 import { relativePath } from '../files/shown-paths';
 
 export interface ReportedFinding extends LintFinding {
-  /** Its suggestions, where the report shows them: laid out, and each edit with its path. */
+  /** The finding's suggestions, formatted and with a path on each edit. Filled in only if the report shows them. */
   readonly offers?: readonly Offer[];
-  /** Where it has a use case in the design wizard. Once it is collected, `project` is relative to the working directory. */
+  /**
+   * The component to open in the design wizard, if the finding has a use case there. After `createResultCollector`, its `project` is
+   * relative to the working directory.
+   */
   readonly designSubject?: DesignSubject;
   /** Every format lists the finding before those without this flag, whatever its path. */
   readonly isListedFirst?: boolean;
 }
 
 export interface ReportedRule extends Rule {
-  /** Where it has no page in `docs/rules`: its explanation as Markdown, and the file in `docs` that is its manual. */
+  /** For a rule without a page in `docs/rules`: its explanation as Markdown, and the name of its manual in `docs`. */
   readonly page?: { readonly text: string; readonly rationale: string; readonly file: string };
 }
 
-/** From the root of the package. */
+/** Returns the path of a rule's documentation, relative to the package root. */
 export const pagePathOf = ({ id, page }: ReportedRule): string => `docs/${page?.file ?? `rules/${id}.md`}`;
 
 /** A finding that a comment turned off. */
@@ -46,14 +49,14 @@ export interface Summary extends Coverage {
   readonly info: number;
   readonly hint: number;
   readonly suppressed: number;
-  /** Findings that the baseline knows, which are not reported. */
+  /** Findings that are in the baseline, and so are not reported. */
   readonly inBaseline: number;
-  /** Files that are no text to lint or could not be read. */
+  /** Files that are not lintable text or could not be read. */
   readonly skipped: number;
   readonly durationMs: number;
 }
 
-/** Something that kept a file, or a part of what there is to say about it, out of the report. */
+/** A problem that kept a file, or some of its findings, out of the report. */
 export interface Note {
   /** Relative to the working directory, with `/`. */
   readonly path: string;
@@ -61,7 +64,7 @@ export interface Note {
   readonly message: string;
   /** Why the file was not checked, or not in full; absent for a note about something else. */
   readonly cause?: string;
-  /** The run did not do what was asked. */
+  /** Whether the problem makes the run itself fail, with exit status 2. */
   readonly fatal: boolean;
 }
 
@@ -70,7 +73,7 @@ export interface Document {
   readonly text: string;
   /** Offsets of the starts of its lines. */
   readonly starts: readonly number[];
-  /** Where only some lines are kept, as of a log: the number that each has in the file. */
+  /** The original number of each line, if `text` represents only some lines of the file, as for a log. */
   readonly lineNumbers?: readonly number[];
 }
 
@@ -79,7 +82,7 @@ export interface Report {
   readonly results: readonly FileResult[];
   readonly summary: Summary;
   readonly notes: readonly Note[];
-  /** By path, for every file that a finding or related place is in. */
+  /** The text of every file that has a finding or a related location, by path. */
   readonly documents: ReadonlyMap<string, Document>;
   readonly rules: readonly ReportedRule[];
   readonly tool: Tool;
@@ -89,13 +92,13 @@ export interface Report {
   readonly root: string;
   /** Whether SARIF has the findings that a comment turned off. */
   readonly listsSuppressed: boolean;
-  /** The summary as a sentence, where it is not about linted files. */
+  /** Replaces the default summary sentence, for commands that do not lint files. */
   readonly conclusion?: string;
   /** Whether `pretty` shows each `info` and `hint` finding of this file as one line. */
   readonly isAbridged?: (path: string) => boolean;
 }
 
-/** What is known of Netsplit itself. */
+/** Metadata about this installation of Netsplit. */
 export interface Tool {
   readonly version: string;
   readonly homepage?: string;
@@ -103,7 +106,7 @@ export interface Tool {
   pageOf(rule: Rule): string;
 }
 
-/** A range as people see it; the end is exclusive. */
+/** A range in lines and columns; the end is exclusive. */
 export interface Region {
   readonly start: Position;
   readonly end: Position;
@@ -115,7 +118,7 @@ export function documentOf(text: string): Document {
   return { text, starts: lineStarts(text) };
 }
 
-/** The line without its indentation. */
+/** Returns the range of a 1-based line, without leading and trailing white space. */
 export function lineRange({ text, starts }: Document, line: number): Range {
   const from = starts[line - 1] ?? 0;
   const content = text.slice(from, starts[line] ?? text.length);
@@ -123,7 +126,7 @@ export function lineRange({ text, starts }: Document, line: number): Range {
   return content.trim() === '' ? { start: from, end: from } : { start, end: start + content.trim().length };
 }
 
-/** Where `range` is in the file at `path`. */
+/** Converts a range of offsets in the file at `path` to lines and columns. */
 export function regionOf(report: Pick<Report, 'documents'>, path: string, range: Range): Region {
   const { starts = [0], lineNumbers = [] } = report.documents.get(path) ?? {};
   const at = (offset: number): Position => {
@@ -133,7 +136,7 @@ export function regionOf(report: Pick<Report, 'documents'>, path: string, range:
   return { start: at(range.start), end: at(range.end) };
 }
 
-/** A path of the report as code hosts want it: relative to the root of the repository. */
+/** Makes a report path relative to the repository root, as GitHub and GitLab expect. */
 export function repositoryPath({ root, cwd }: Report, path: string): string {
   return relativePath(root, resolve(cwd, path));
 }
@@ -158,7 +161,7 @@ export function describeSummary({ summary, conclusion }: Report): string {
   return conclusion ?? describeFindings(summary, ` in ${counted(summary.files, 'file')}`);
 }
 
-/** `1 error, 2 warnings (1 suppressed).` */
+/** Formats the counts as `1 error, 2 warnings (1 suppressed).` */
 export function describeFindings(summary: Summary, where = ''): string {
   const kinds = severities.filter((severity) => summary[severity] > 0);
   const found = kinds.map((severity) => (severity === 'info' ? `${summary.info} info` : counted(summary[severity], severity))).join(', ');
@@ -170,7 +173,7 @@ export function describeFindings(summary: Summary, where = ''): string {
   return `${found || 'No findings'}${where}${extras.length > 0 ? ` (${extras.join(', ')})` : ''}.`;
 }
 
-/** What qualifies the number of checked files. */
+/** Returns caveats on the number of checked files, such as `2 files not linted`. */
 export function describeCoverage({
   skipped,
   incomplete,
@@ -185,12 +188,12 @@ export function describeCoverage({
   ];
 }
 
-/** `lib/a.ex:2:14: not fully checked: …`. */
+/** Formats a note as `lib/a.ex:2:14: not fully checked: …`. */
 export function describeNote({ path, position, message }: Note): string {
   return `${path}${position ? `:${position.line}:${position.column}` : ''}: ${message}`;
 }
 
-/** What could be fixed, as a sentence; undefined when nothing can. */
+/** Describes how many findings have a fix or a suggestion. Returns undefined if none has. */
 export function describeFixes(report: Report): string | undefined {
   const places = findingsOf(report).flatMap(({ finding }) => placesOf(finding));
   const safeties = places.map(safetyOf);
@@ -210,14 +213,14 @@ export function describeFixes(report: Report): string | undefined {
   return sentences.length > 0 ? `${sentences.join(' ')} Apply one with \`--apply-suggestion PATH:LINE\`.` : undefined;
 }
 
-/** What there is to say about texts as they are at one moment. */
+/** The findings in one version of the files, with the texts that their ranges refer to. */
 export interface Findings {
   readonly results: readonly FileResult[];
   readonly documents: ReadonlyMap<string, Document>;
 }
 
 export interface Coverage {
-  /** Files with a syntax error or past a limit. What is found in the rest of such a file is reported. */
+  /** Files that have a syntax error or exceed a limit. Findings in the rest of such a file are still reported. */
   readonly incomplete: number;
   /** Templates that only become valid once they are rendered. */
   readonly templates: number;

@@ -1,10 +1,10 @@
-/** What is known of Netsplit itself: its manifest and the pages shipped beside the program. */
+/** Reads Netsplit's own version and homepage, and locates the documentation shipped with it. */
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { pagePathOf, type Tool } from './report';
 
-/** `bundles` is the directory of the running bundle; the manifest is above it. */
+/** `bundles` is the directory of the running bundle; `package.json` is in its parent. */
 export function readTool(bundles: string): Tool {
   const { version, homepage }: { version: string; homepage?: string } = JSON.parse(
     readFileSync(path.join(bundles, '..', 'package.json'), 'utf8'),

@@ -24,7 +24,7 @@ const checksumLength = 8;
 export function openBytecodeEntry(source: Buffer): BytecodeEntry | undefined {
   const folder = attempt(bytecodeFolder);
   if (folder === undefined) return undefined;
-  // Of the source, V8 itself compares only the length. The tag covers V8's version and flags, and the features of the CPU.
+  // The key hashes the source, because V8 checks only its length. The tag covers V8's version and flags, and the CPU's features.
   const runtime = `${process.version} ${process.platform} ${process.arch} ${cachedDataVersionTag()}`;
   const file = path.join(folder, `${createHash('sha1').update(runtime).update(source).digest('hex')}.bytecode`);
   return {
@@ -70,7 +70,7 @@ function checksumOf(bytes: Buffer): string {
   return digest.padStart(checksumLength, '0').slice(0, checksumLength);
 }
 
-/** The temporary file of a killed process counts as an entry, so it goes too in time. */
+/** Keeps the newest `maxEntries` files. Temporary files of killed processes count too, so they are eventually removed. */
 function removeOldEntries(folder: string): void {
   const files = readdirSync(folder).flatMap((name) => (/^[0-9a-f]{40}\.bytecode/.test(name) ? [path.join(folder, name)] : []));
   const newestFirst = files.map((file) => ({ file, written: lstatSync(file).mtimeMs })).sort((a, b) => b.written - a.written);

@@ -20,7 +20,10 @@ export function loadBundle(file: string, writesCache = true): () => void {
   return () => script.runInThisContext()(createRequire(file), file, path.dirname(file));
 }
 
-/** V8 would compile each function at its first call. The flag is reset, because bytecode loads only under the flags that it was saved with. */
+/**
+ * Compiles every function now instead of at its first call. Resets the flag afterwards, because bytecode loads only under the flags that it
+ * was saved with.
+ */
 function compileEagerly(file: string, source: Buffer): Script {
   setFlagsFromString('--no-lazy');
   const script = compile(file, source);

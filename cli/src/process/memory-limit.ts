@@ -5,7 +5,7 @@ import { relayDescriptors } from './relayed-input';
 const flag = '--disable-wasm-trap-handler';
 const marker = 'NETSPLIT_RESTARTED';
 
-/** In bytes. Only Linux enforces it. */
+/** Returns the `ulimit -v` limit in bytes, or undefined if there is none. Only Linux enforces it. */
 function addressLimit(): number | undefined {
   try {
     const limit = process.platform === 'linux' && /^Max address space +(\d+)/m.exec(readFileSync('/proc/self/limits', 'utf8'))?.[1];
@@ -15,17 +15,20 @@ function addressLimit(): number | undefined {
   }
 }
 
-/** Under a limit, runs this command in another process that has the flag, and returns true. The two end together. */
+/**
+ * Under `ulimit -v`, reruns this command in a child process with `noTrapHandlerFlag`, and returns true. When either process ends, so does
+ * the other.
+ */
 export function restartUnderLimit(): boolean {
   if (process.env[marker]) {
     delete process.env[marker];
-    // The lab listens too, and then stops in order.
+    // Exit when the parent disconnects, unless the lab also listens: it then shuts down cleanly by itself.
     process.once('disconnect', () => process.listenerCount('disconnect') === 0 && process.kill(process.pid, 'SIGTERM'));
     process.channel?.unref();
     return false;
   }
   if (addressLimit() === undefined || !process.allowedNodeEnvironmentFlags.has(flag)) return false;
-  // The channel to an editor cannot be passed on.
+  // `--node-ipc` rules out a restart, because the IPC channel to the editor cannot be passed to a child.
   if (process.execArgv.includes(flag) || process.argv.includes('--node-ipc')) return false;
 
   const { spawn }: typeof import('node:child_process') = require('node:child_process');
@@ -33,7 +36,7 @@ export function restartUnderLimit(): boolean {
     stdio: ['inherit', 'inherit', 'inherit', ...relayDescriptors(), 'ipc'],
     env: { ...process.env, [marker]: '1' },
   });
-  // Ctrl-C reaches both processes. To pass it on as a signal would count as a second one.
+  // Disconnect instead of forwarding the signal: Ctrl-C reaches both processes, so the child would get it twice.
   const stop = () => (child.connected ? child.disconnect() : child.kill());
   process.on('SIGINT', stop).on('SIGTERM', stop).once('disconnect', stop);
   child.once('error', (error) => {
@@ -47,7 +50,7 @@ export function restartUnderLimit(): boolean {
   return true;
 }
 
-/** The message for an error that the limit caused. */
+/** Returns an explanation if `ulimit -v` caused the error, otherwise undefined. */
 export function tooLittleMemory(error: unknown): string | undefined {
   if (!/WebAssembly.*(?:allocate|[Oo]ut of memory)|ENOMEM/.test(String(error))) return undefined;
   const limit = addressLimit();

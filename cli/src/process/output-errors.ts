@@ -1,9 +1,9 @@
-/** Output that cannot be written, as on a full disk, is exit status 2: it must pass neither for findings nor for none. */
+/** Sets exit status 2 if the output cannot be written, as on a full disk, so that the run is not mistaken for a pass or for findings. */
 import { fstatSync, writeFileSync } from 'node:fs';
 
 export function watchOutput(): void {
   let hasFailed = false;
-  // A reader that has seen enough, such as `head`, is no failure.
+  // Ignore EPIPE: a reader such as `head` may close the pipe early.
   const onError = (error: NodeJS.ErrnoException) => {
     if (error.code === 'EPIPE' || hasFailed) return;
     hasFailed = true;
@@ -25,7 +25,7 @@ function isFile(descriptor: number): boolean {
   }
 }
 
-/** Node's stream for a file ignores that only a part was written, which is how a disk fills up. */
+/** Writes the whole chunk to stdout, or fails. Node's own stream for a file ignores short writes, which happen when the disk fills up. */
 function writeWhole(chunk: Buffer, _encoding: string, done: (error?: Error) => void): void {
   try {
     writeFileSync(1, chunk);

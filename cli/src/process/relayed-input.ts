@@ -1,4 +1,7 @@
-/** Standard input under `mix netsplit`, where a VM before OTP 28 reads it first. The other end is `Mix.Netsplit.Input`. */
+/**
+ * Receives standard input through a relay under `mix netsplit`, because an Erlang VM before OTP 28 consumes it first. The other end is
+ * `Mix.Netsplit.Input`.
+ */
 import { writeSync } from 'node:fs';
 import { Readable } from 'node:stream';
 
@@ -6,10 +9,10 @@ const marker = 'NETSPLIT_RELAYED_INPUT';
 const [replies, requests] = [3, 4];
 const headerSize = 4;
 
-/** What a process that takes over this command must inherit after the standard streams. */
+/** Returns the relay's file descriptors, which a restarted process must inherit after the standard streams. */
 export const relayDescriptors = (): readonly number[] => (process.env[marker] ? [replies, requests] : []);
 
-/** Replaces `process.stdin` if Mix asks for that. */
+/** Replaces `process.stdin` with the relay, if the Mix task has set one up. */
 export function useRelayedInput(): void {
   if (!process.env[marker]) return;
   delete process.env[marker];
@@ -22,7 +25,7 @@ export function useRelayedInput(): void {
   Object.defineProperty(process, 'stdin', { value: input });
 }
 
-/** Like the real one, it keeps the process alive only while it is read. */
+/** Opens the relayed stream. Like the real stdin, it keeps the process alive only while it is being read. */
 function openRelay(): Readable {
   const { Socket }: typeof import('node:net') = require('node:net');
   const socket = new Socket({ fd: replies, readable: true, writable: false }).unref();

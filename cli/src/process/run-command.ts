@@ -1,4 +1,4 @@
-/** Runs a command as this process: its streams are the host, and its result is the exit status. */
+/** Runs a command with a `Host` built from this process, and sets the exit status from its result. */
 import { Failure } from '../failure';
 import type { ExitStatus, Host } from '../terminal/host';
 import { openStatusLine } from '../terminal/status-line';

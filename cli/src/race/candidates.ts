@@ -1,4 +1,4 @@
-/** Joins what the lab saw with the code of the project: the edits that `--fix` tries for a finding. */
+/** Builds the candidate edits that `race --fix` tries for a finding, from the lab's evidence and the project's source. */
 
 import { diffLines } from 'diff';
 import type { Cures } from '../../../core/cures/candidate';
@@ -19,8 +19,8 @@ import { openWorkspace } from '../lint/open-workspace';
 const mostSuggested = 2;
 
 /**
- * `failures` are those of one finding, the worst first. `edited` has the texts that earlier edits have left, by path; with `areSeenEdited` the
- * failures have the lines of those texts. Nothing is written.
+ * Returns the candidate edits and the advice for one finding, whose `failures` are sorted worst first. Writes nothing.
+ * `edited` has the texts after earlier edits, by path. `areSeenEdited` means that the failures' line numbers refer to those texts.
  */
 export async function candidatesFor(
   failures: readonly RaceFailure[],
@@ -52,12 +52,15 @@ export async function candidatesFor(
     if (remedy) return { candidates: [], remedy };
     return { ...none, candidates: [...candidatesOf(scene, evidence, context, onRefusal), ...suggested] };
   } catch (error) {
-    // A long run must not lose its report to one edit.
+    // A bug in building one edit must not discard the report of a long run.
     return { candidates: suggested, remedy: `${none.remedy} Netsplit failed to build that edit, which is a bug: ${error}` };
   }
 }
 
-/** The project with the `edited` texts, and the findings of `check` in one of its files. `compiled` are paths as the run saw them. */
+/**
+ * Opens the project with the `edited` texts in place of the saved ones, and returns a function that lints one of its files. `compiled` has
+ * paths as the compiler saw them, which may be symbolic links.
+ */
 export async function openEdited(
   root: string,
   edited: ReadonlyMap<string, string>,
@@ -90,7 +93,10 @@ export async function openEdited(
   return { scene, lint };
 }
 
-/** The workspace knows a linked file by its target, and the compiler by the link. Returns the texts that move each to its link. */
+/**
+ * Returns text overrides that move each symlinked file to its link's path. The compiler knows such a file by the link, but the workspace by
+ * its target.
+ */
 function movedToLinks(folder: string, saved: ProjectFacts, paths: readonly string[]): ReadonlyMap<string, string> {
   const texts = new Map<string, string>();
   for (const path of new Set(paths)) {
@@ -104,7 +110,9 @@ function movedToLinks(folder: string, saved: ProjectFacts, paths: readonly strin
   return texts;
 }
 
-/** For each old line, its number in the new text. A line that was changed or moved is the next new one with its first call. */
+/**
+ * Maps each line of `before` to its number in `after`. A changed or moved line maps to the next line that contains its first function call.
+ */
 function linesAfter(before: string, after: string): readonly number[] {
   const now = after.split('\n');
   const numbers: number[] = [];

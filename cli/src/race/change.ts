@@ -1,4 +1,4 @@
-/** What `--changed-since` selected and left out, for people and for programs. */
+/** Describes, as text and JSON, the tests and scenarios that `--changed-since` selected and left out. */
 import { counted } from '../../../core/text/words';
 import type { Change } from '../../../lab/race/scenario';
 import type { Shown } from '../files/shown-paths';
@@ -10,7 +10,7 @@ function some(names: readonly string[]): string {
   return `${names.slice(0, mostNamed).join(', ')}${more}`;
 }
 
-/** For the headline. */
+/** Returns the verdict's clause on how `--changed-since` narrowed the run, or undefined if it selected everything. */
 export function describeChange({ since, files, selectsAll, tests }: Change, hasRun: boolean): string | undefined {
   if (selectsAll !== undefined) return undefined;
   if (files.length === 0) return `nothing has changed since ${since}`;

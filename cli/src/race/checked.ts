@@ -1,4 +1,4 @@
-/** How much of the application's own code a run of `netsplit race` has checked, for people and for programs. */
+/** Describes, as text and JSON, how much of the application's own code `netsplit race` has checked. */
 import { counted, enumerated, shortened } from '../../../core/text/words';
 import type { Coverage, Writes } from '../../../lab/race/result';
 import type { LeftOutReason, WriteGroup } from '../../../lab/race/scenario';
@@ -32,7 +32,7 @@ const reasons: Readonly<Record<LeftOutReason, string>> = {
 export const because = ({ reason, library }: WriteGroup) => (library === undefined ? reasons[reason] : `they go through ${library}`);
 const sum = (groups: readonly WriteGroup[]) => groups.reduce((total, { statements }) => total + statements, 0);
 
-/** For the headline: `12 of 19 writes were not raced`. Those of fixtures are not counted. */
+/** Returns a clause for the verdict, such as `12 of 19 writes were not raced`. Writes by test fixtures are not counted. */
 export function describeLeftOut(writes: Writes | undefined): string | undefined {
   const count = sum(writes?.leftOut.filter(({ reason }) => reason !== 'other-shard' && reason !== 'unchanged') ?? []);
   if (!writes || count === 0) return undefined;
@@ -40,7 +40,7 @@ export function describeLeftOut(writes: Writes | undefined): string | undefined 
 }
 
 export function checkedLines({ functions, writers, writes }: Coverage, shown: Shown, isCrashOnly = false): readonly string[] {
-  // A name without an arity is that of an action, which is counted.
+  // Skip names without an arity: they are Ash actions, which are already in the count.
   const unnamed = writes?.leftOut.filter(({ name }) => name?.includes('/') !== false);
   const libraries = [...new Set(unnamed?.flatMap(({ library, isOwnTable }) => (isOwnTable && library) || []))];
   const uncounted = libraries.length > 0 ? ` What writes through ${enumerated(libraries)} is not in that count.` : '';

@@ -1,4 +1,4 @@
-/** What the scenarios that passed have covered, and what they have not. */
+/** Describes the schedules and crash points that the passing scenarios covered, and their limits. */
 import { counted } from '../../../core/text/words';
 import type { ScenarioResult } from '../../../lab/race/result';
 import type { Scenario } from '../../../lab/race/scenario';
@@ -7,7 +7,7 @@ export const isInterleaved = ({ scenario }: ScenarioResult): boolean => scenario
 
 export const crashPointsIn = (results: readonly ScenarioResult[]): number => results.reduce((sum, { crashes = 0 }) => sum + crashes, 0);
 
-/** A sentence a line. Empty if nothing passed. */
+/** Returns the coverage notes, or none if no scenario passed. */
 export function coveredLines(results: readonly ScenarioResult[], areCrashesOff: boolean): readonly string[] {
   const passed = results.filter(({ status }) => status === 'passed');
   if (passed.length === 0) return [];
@@ -45,7 +45,10 @@ function crashLines(results: readonly ScenarioResult[], passed: readonly Scenari
   return crashPointsIn(results) === 0 ? ['Tried 0 crash points.', ...untried] : untried;
 }
 
-/** Undefined if its calls are crashed, in this scenario or, as those of a recording or of a list, in another. */
+/**
+ * Returns why no crashes are injected into a scenario's calls. Undefined if they are, here or in a separate scenario, as for recorded calls
+ * and lists of calls.
+ */
 function whyUncrashed({ crashes, hasEffects, isOfList, a, b }: Scenario): string | undefined {
   if (crashes || a.kind === 'recorded' || (isOfList && a.text !== b.text)) return undefined;
   return hasEffects ? 'because of `crashes false`' : 'because a race file needs `version 2` for it';

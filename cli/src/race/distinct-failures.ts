@@ -2,8 +2,8 @@
 import type { RaceFailure } from '../../../lab/race/result';
 
 /**
- * A fix for one failure of a line need not fix another: an atomic decrement ends the lost update, and still overdraws at the limit. Failures are
- * alike only if the same calls take the same steps to the same kind of harm, whatever the numbers are.
+ * Deduplicates failures that have the same calls, steps and kind of damage, ignoring numbers. The others are kept, because one fix may not
+ * cover them all: an atomic decrement ends a lost update, but still overdraws at the limit.
  */
 export function distinctFailures(failures: readonly RaceFailure[]): readonly RaceFailure[] {
   const distinct = new Map<string, RaceFailure>();

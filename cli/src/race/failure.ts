@@ -1,4 +1,4 @@
-/** One failure of `netsplit race`, for people and for programs. */
+/** Renders one failure of `netsplit race` as text or JSON. */
 import { callName, idleRetry } from '../../../core/text/race-calls';
 import type { RaceFailure, ShownStep } from '../../../lab/race/result';
 import type { Shown } from '../files/shown-paths';
@@ -40,8 +40,8 @@ export function findingText(report: Report, path: string, finding: RaceFinding, 
 }
 
 /**
- * A column for each call. Where those do not fit with their places, the places get a third. A step says where it ran if that is not the call's
- * own process.
+ * Lays out the steps in one column per call. Source locations go beside each step if they fit, otherwise in a third column. A step that ran
+ * outside the call's own process names its process.
  */
 export function stepLines({ steps, nodes, isRetry }: RaceFailure, shown: Shown, colours: Colours, width: number): readonly string[] {
   const rows = steps.map(({ side, node, process, label, place, dies }, index) => {

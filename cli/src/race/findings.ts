@@ -1,4 +1,4 @@
-/** What `netsplit race` reports: its failures, and why it could not tell. */
+/** Turns a run of `netsplit race` into findings, and into the problems that made it inconclusive. */
 import { callName } from '../../../core/text/race-calls';
 import type { Place } from '../../../lab/history/place';
 import type { RaceFailure, RaceReport, ScenarioResult } from '../../../lab/race/result';
@@ -7,9 +7,9 @@ import { type LabFinding, labFindingsOf, type Occurrence } from '../lab/findings
 import type { Report } from '../output/report';
 
 export interface RaceFinding extends LabFinding<RaceFailure, ScenarioResult> {
-  /** The findings of `check` that it shows happening. */
+  /** The findings of `check` that this failure confirms. */
   readonly confirmed?: readonly { readonly rule: string; readonly place: Place }[];
-  /** Where else its cause makes a race fail. Their failures are among `occurrences`. */
+  /** Other locations that fail for the same cause. Their failures are included in `occurrences`. */
   readonly samePlaces?: readonly Place[];
 }
 
@@ -29,7 +29,7 @@ function relatedOf({ steps, nodes, write, isRetry }: RaceFailure): Occurrence['r
   return write && !isStep ? [...related, { message: 'The write', place: write }] : related;
 }
 
-/** A recorded scenario that did not run is only counted. */
+/** Returns the reasons that the run is inconclusive. An optional scenario that did not fit in the time budget is not one. */
 export function problemsOf({ results, stopped, checked }: RaceReport, isShard: boolean): readonly Problem[] {
   const inconclusive = results.flatMap(({ status, reason = '', scenario: { name, place } }) =>
     status === 'inconclusive' ? [{ message: results.length > 1 ? `${name}: ${reason}` : reason, place }] : [],

@@ -1,4 +1,7 @@
-/** One cause is one finding, also if `check` has reported it. Comments and baselines have been applied to each place before. */
+/**
+ * Merges race findings that share a cause, and links them to the lint findings that they confirm. Runs after suppression comments and
+ * baselines have been applied.
+ */
 import { firstUseOf } from '../../../core/analysis/stores/stale-row';
 import { groupBy } from '../../../core/elixir/facts';
 import { counted, enumerated } from '../../../core/text/words';
@@ -14,7 +17,7 @@ import { confirms, type Warning, type Warnings } from './warnings';
 /** For each failure, the line at which its stale row is first used on the way to the update. */
 type Causes = ReadonlyMap<RaceFailure, Place>;
 
-/** Reads the source, and returns what folds the findings of this run. */
+/** Analyses the source, and returns a function that merges this run's findings by cause. */
 export async function foldOf({ results, root }: Pick<RaceReport, 'results' | 'root'>, warnings: Warnings, cwd: string) {
   const failures = results.flatMap((result) => result.failures);
   const [causes, near] = [await findCauses(failures, root, cwd), await warnings.near(failures, root)];
@@ -48,7 +51,7 @@ function folded(all: Findings, causes: Causes, warnings: readonly Warning[], sho
       a.failure.rank - b.failure.rank,
   );
   const groups = groupBy(headFirst, (finding) => {
-    // A finding that also fails for another cause needs a cure of its own.
+    // A finding that also fails for another cause stays separate, because it needs its own fix.
     const failing = finding.occurrences.filter(({ failure }) => failure.severity !== 'info' || failure === finding.failure);
     const [cause, ...more] = new Set(failing.map(({ failure }) => causes.get(failure)).map((place) => place && keyOf(place)));
     return cause === undefined || (more.length > 0 && !isAtCause(finding)) ? finding : `${finding.rule.id} ${cause}`;

@@ -1,4 +1,4 @@
-/** A run of `netsplit race` for programs: the JSON of `check` with the scenarios added, and the stream of events. See docs/formats.md. */
+/** The JSON report of `netsplit race` (that of `check`, plus the scenarios), and the payloads of its events. See docs/formats.md. */
 import type { RaceReport, ScenarioResult } from '../../../lab/race/result';
 import type { Scenario } from '../../../lab/race/scenario';
 import type { Shown } from '../files/shown-paths';

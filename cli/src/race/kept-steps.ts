@@ -1,6 +1,6 @@
 import { withoutMiddle } from '../lab/text';
 
-/** At most `most` of the `rows`, which stand for the `steps`. A crash and the steps next to it are never among those left out. */
+/** Shortens `rows`, which correspond to `steps`, to about `most`. A crash and the steps next to it are always kept. */
 export function keptSteps<Row>(
   rows: readonly Row[],
   steps: readonly { readonly dies?: true }[],

@@ -1,4 +1,4 @@
-/** What a terminal advises after a race. No event has this line, so an editor never shows it. */
+/** The next-step advice that ends a race's terminal report. It is not sent as an event, so editors never show it. */
 import { afterYourFix, commandFor, type Ending, toVerify } from '../lab/next-command';
 import { toFindFixes } from './fix/next-command';
 import type { RaceSummary } from './summary';

@@ -1,4 +1,4 @@
-/** The flags of `netsplit race`, and what they ask of the lab. */
+/** Defines the flags of `netsplit race` and converts them to lab options. */
 
 import { limits } from '../../../core/text/limits';
 import type { Planner, RaceOptions } from '../../../lab/race/race';
@@ -70,7 +70,10 @@ export function readRaceOptions(parsed: Parsed): Omit<RaceOptions, 'cwd' | 'env'
   };
 }
 
-/** Where the scenarios come from. Whatever can be wrong without Elixir is found here, before anything runs. */
+/**
+ * Chooses the source of the scenarios: tests, `--call` or race files. All validation that needs no Elixir happens here, before anything
+ * runs.
+ */
 export function plannerOf(
   parsed: Parsed,
   { lab, project, noteMisnamed }: LabRun,

@@ -1,4 +1,4 @@
-/** How the events of `netsplit race` are shown. */
+/** Formats the progress events of `netsplit race`, as JSON and for the status line. */
 
 import { counted } from '../../../core/text/words';
 import type { RaceEvent } from '../../../lab/race/result';

@@ -1,4 +1,4 @@
-/** The remedy that stands under a failure. */
+/** The advice that is printed below a race failure. */
 
 import type { Candidate } from '../../../core/cures/candidate';
 import { remedyOf } from '../../../core/cures/remedy';
@@ -7,7 +7,10 @@ import type { RaceFailure } from '../../../lab/race/result';
 
 const revised = new WeakMap<RaceFailure, string>();
 
-/** Takes rejected edits out of the remedy that all reports give for the failures of a finding, and an index too unless it is still untried. */
+/**
+ * Updates the advice for a finding's failures in all reports, so that it recommends no rejected edit. A unique index is also dropped if
+ * there were candidates and none was an index.
+ */
 export function reviseRemedy(failures: readonly RaceFailure[], built: readonly Candidate[], fix: Fix): string {
   const ruledOut = built.filter(({ title }) => fix.tried.some((each) => each.title === title)).map(({ kind }) => kind);
   if (built.length > 0 && !built.some(({ kind }) => kind === 'unique-index')) ruledOut.push('unique-index');
@@ -17,7 +20,7 @@ export function reviseRemedy(failures: readonly RaceFailure[], built: readonly C
   return remedyAfter(failures[0]);
 }
 
-/** The message of a crash ends in its own remedy, and other information than a tie needs none. */
+/** Returns undefined for a crash, whose message already ends with advice, and for `info` failures other than an ordering tie. */
 export function remedyFor(failure: RaceFailure): string | undefined {
   const { rule, kind, severity, isRetry, evidence, remedy } = failure;
   if (rule === 'race-ordering-tie') return 'Also sort by a unique column.';

@@ -14,7 +14,7 @@ import { isInterleaved } from './covered';
 import { raceFindingsOf } from './findings';
 import { acceptedLines, findingTexts, maskedPrefix } from './text';
 
-/** `known`: it failed, but a baseline, a comment or the configuration hides its finding. */
+/** `known` means that the scenario failed, but a baseline, a comment or the configuration hides its finding. */
 const order = ['failed', 'inconclusive', 'fixed', 'known', 'passed', 'not-run', 'skipped'] as const;
 
 type Judged = Omit<ScenarioResult, 'status'> & { readonly status: (typeof order)[number] };
@@ -52,7 +52,7 @@ export function formatSummary(summary: RaceSummary, shown: Shown, colours: Colou
   ]);
 }
 
-/** A long run lists no pass, and of the pairs that nobody wrote down only those that were judged. The verdict counts the others. */
+/** Returns a row per scenario. A long run omits passes, known failures, and optional scenarios without a result. */
 function rowsOf({ race, results }: RaceSummary): readonly Row[] {
   const isMinor = ({ status, scenario }: Judged) =>
     status === 'passed' ||
@@ -80,10 +80,10 @@ function remarkOn({ status, reason, scenario, schedules, crashes = 0, returned }
     .join('; ');
 }
 
-/** The user asked for these, or can do nothing about them. */
+/** Reasons that do not count as coverage gaps, because the user asked for them or cannot act on them. */
 const noGaps: readonly LeftOutReason[] = ['other-shard', 'unchanged', 'startup'];
 
-/** Notes that only count the run's own work. */
+/** Matches notes that are only statistics of the run, which the short summary omits. */
 const routineNote = /^(?:Recorded .* tests?\.$|Of \d+ pairs? |Not crashed: )/;
 
 function notRaced({ unexercised = [], checked }: RaceReport, shown: Shown): readonly string[] {
@@ -106,7 +106,7 @@ function notRaced({ unexercised = [], checked }: RaceReport, shown: Shown): read
   );
 }
 
-/** What this run left open, and the user can close. */
+/** Returns the coverage gaps of this run that the user can act on. */
 export function gapsOf(race: RaceReport, shown: Shown): readonly string[] {
   const missed = notRaced(race, shown);
   const passed = race.results.filter(({ status }) => status === 'passed');
@@ -138,7 +138,7 @@ export function verdictOf(summary: RaceSummary): string {
 }
 
 function outcomeOf({ race, results }: RaceSummary): string {
-  // A group without writes of its own is a request or an event whose call was raced without its check.
+  // A left-out group with no statements is a request or event whose write was raced without the check before it, so "All" would overstate.
   const isWhole = !race.checked.writes?.leftOut.some(({ reason, statements }) => statements === 0 && !noGaps.includes(reason));
   const { failed = 0, passed = 0, fixed = 0, known = 0 } = amountsOf(order, results);
   const kind = results.every(({ scenario }) => scenario.place?.path.endsWith('.race.exs')) ? 'saved race' : 'race';
@@ -152,7 +152,7 @@ function outcomeOf({ race, results }: RaceSummary): string {
   return results.length === 0 ? 'No race ran' : 'No race has a result';
 }
 
-/** Only a run from the tests sets out to race every function. */
+/** Returns a sentence on how many of the writing functions were raced. Only for `--from-tests`, which aims to race them all. */
 function reachOf(race: RaceReport): string {
   const {
     writes,

@@ -1,4 +1,4 @@
-/** A run of `netsplit race --verbose`: each failure with its two columns of steps, then what was and was not covered. */
+/** The text report of `netsplit race --verbose`: each failure with its two columns of steps, then the coverage notes. */
 
 import { counted } from '../../../core/text/words';
 import type { RaceReport, ScenarioResult, Status } from '../../../lab/race/result';
@@ -23,7 +23,7 @@ export function findingTexts(report: Report, shown: Shown, colours: Colours, wid
 
 export function formatRace(report: Report, race: RaceReport, shown: Shown, colours: Colours, width: number): string {
   const texts = findingTexts(report, shown, colours, width).map((text) => `${text}\n\n`);
-  // Whoever has fixed the bug of a race file looks for its name.
+  // List passing race files by name: a user who has just fixed one will look for it.
   const passed = race.results.flatMap(({ status, scenario: { name, place } }) =>
     status === 'passed' && place?.path.endsWith('.race.exs') ? [oneLine(`Passed: ${name} (${shown(place.path)}:${place.line})`)] : [],
   );
@@ -34,7 +34,7 @@ export function formatRace(report: Report, race: RaceReport, shown: Shown, colou
 
 export const statuses: readonly Status[] = ['failed', 'passed', 'skipped', 'inconclusive', 'not-run'];
 
-/** `3 scenarios, 40 schedules, 5 crash points: 1 failed, 2 passed.` */
+/** Returns totals such as `3 scenarios, 40 schedules, 5 crash points: 1 failed, 2 passed.` */
 export function describeRun({ results, checked: { unchecked, writes, change } }: RaceReport): string {
   const interleaved = results.filter(isInterleaved);
   const schedules = interleaved.reduce((sum, result) => sum + result.schedules, 0);
@@ -49,7 +49,7 @@ export function describeRun({ results, checked: { unchecked, writes, change } }:
   return `${unchecked ? "Inconclusive: the application's code went unchecked. " : ''}${ran}${leftOut ? `; ${leftOut}` : ''}.`;
 }
 
-/** What the run covered and what it did not, a sentence a line. */
+/** Returns the full notes on what the run did and did not cover. */
 export function coverage(
   { results, notes, checked, unexercised = [], areCrashesOff = false }: RaceReport,
   shown: Shown,
@@ -88,7 +88,10 @@ const failuresOfKind: Readonly<Record<string, string>> = {
   answers: 'the calls can return what they do in no serial order',
 };
 
-/** What went wrong in scenarios that did not fail for it. A fix can add such a failure, so the scenarios are named. */
+/**
+ * Lists the accepted kinds of failure that occurred in scenarios which did not fail. Names the scenarios, because a fix can introduce such
+ * a failure.
+ */
 export function acceptedLines(results: readonly ScenarioResult[]): readonly string[] {
   const unfailed = results.filter(({ status }) => status !== 'failed');
   return [...new Set(unfailed.flatMap(({ accepted }) => accepted))].sort().map((kind) => {
@@ -100,7 +103,7 @@ export function acceptedLines(results: readonly ScenarioResult[]): readonly stri
 
 export const maskedPrefix = 'Not compared, because they differ from run to run: ';
 
-/** Each note once. Scenarios mask different values, and these are joined into one list. */
+/** Returns the scenarios' notes without duplicates, merging their "Not compared" notes into one list. */
 function scenarioNotes(results: readonly ScenarioResult[]): readonly string[] {
   const distinct = (texts: readonly string[]) => tally(texts).map(([text]) => text);
   const notes = results.flatMap((result) => result.notes);
@@ -112,7 +115,7 @@ function scenarioNotes(results: readonly ScenarioResult[]): readonly string[] {
   ];
 }
 
-/** The distinct texts with their numbers, the most frequent first. */
+/** Counts the occurrences of each text, most frequent first. */
 function tally(texts: readonly string[]): readonly (readonly [string, number])[] {
   const amounts = new Map<string, number>();
   for (const text of texts) amounts.set(text, (amounts.get(text) ?? 0) + 1);

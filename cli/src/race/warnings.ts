@@ -1,4 +1,4 @@
-/** The findings of `netsplit check` that a race can show: which calls run them, and which failures confirm them. */
+/** Links races to the findings of `netsplit check`: which functions reach a finding, and which failures confirm it. */
 import path from 'node:path';
 import { callingClausesOf, dependenciesOf, reachedFrom } from '../../../core/analysis/values/data-flow';
 import { callsIn, type FileFacts, type FunctionClause, fullNameOf, functionClauseOf } from '../../../core/elixir/facts';
@@ -16,24 +16,24 @@ import { findingsOf, regionOf } from '../output/report';
 import type { Host } from '../terminal/host';
 import { oneLine } from '../terminal/text';
 
-/** Paths are relative to the project's root. */
+/** A lint finding that a race could confirm. Paths are relative to the project's root. */
 export interface Warning {
   readonly rule: string;
   readonly message: string;
   readonly place: Place;
-  /** Its own line and the related ones in its file, such as that of the read. */
+  /** The finding's line and its related lines in the same file, such as that of the read. */
   readonly lines: readonly Place[];
-  /** The calls in its function that write what it points at, such as the one that runs an `Ecto.Multi`. */
+  /** The calls in the same function that write the flagged value, such as the one that runs an `Ecto.Multi`. */
   readonly writes: readonly Place[];
-  /** Its function, or for a private one the nearest public callers: `Shop.buy`. */
+  /** The enclosing function, such as `Shop.buy`, or its nearest public callers if it is private. */
   readonly functions: readonly string[];
 }
 
-/** Neither rejects: a race stands without `check`. */
+/** Neither method rejects on a lint error, because a race's result is valid without lint findings. */
 export interface Warnings {
-  /** Lints the whole project. */
+  /** Lints the whole project, and returns the public functions that reach a finding. */
   functionsIn(root: string): Promise<readonly string[]>;
-  /** Those that the failures may confirm. It lints their files, unless the whole project has been linted. */
+  /** Returns the lint findings that the failures may confirm. Lints only their files, or reuses the result for the whole project. */
   near(failures: readonly RaceFailure[], root: string): Promise<readonly Warning[]>;
 }
 
@@ -104,7 +104,7 @@ const mayConfirm = ({ severity, isRetry }: RaceFailure) => severity !== 'info' &
 
 const isAmong = (places: readonly Place[], { path: file, line }: Place) => places.some((each) => each.path === file && each.line === line);
 
-/** The failure is at the warning's read or check, or both calls made its write without having seen the other's. */
+/** Whether the failure is at the lint finding's read or check, or both calls made the flagged write without seeing each other's. */
 export function confirms(failure: RaceFailure, warning: Warning): boolean {
   const { rule, place, conflicts } = failure;
   if (!mayConfirm(failure) || (rule === 'race-nodes-differ' && !shapes[warning.rule]?.differsByNode)) return false;

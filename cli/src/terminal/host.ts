@@ -1,6 +1,6 @@
 import type { StatusLine } from './status-line';
 
-/** Where text goes. */
+/** A text output stream, such as stdout. */
 export interface Output {
   readonly isTTY: boolean;
   /** The width of the terminal. */
@@ -8,7 +8,7 @@ export interface Output {
   write(text: string): unknown;
 }
 
-/** What a command needs of the process that runs it. */
+/** A command's interface to its process: working directory, environment and standard streams. */
 export interface Host {
   readonly cwd: string;
   readonly env: Readonly<Record<string, string | undefined>>;
@@ -18,13 +18,13 @@ export interface Host {
   readonly program: string;
   readonly stdin: NodeJS.ReadStream;
   readonly stdout: Output;
-  /** Where questions are asked: standard output is the report only. */
+  /** Used for interactive prompts, because stdout is reserved for the report. */
   readonly stderr: NodeJS.WriteStream;
-  /** Everything that has come in on standard input, once it has ended or has more than `most` bytes. */
+  /** Reads standard input until it ends or exceeds `most` bytes. */
   readInput(most: number): Promise<Buffer>;
-  /** A line on stderr: notes and errors. */
+  /** Prints a note or an error on stderr. */
   note(message: string): void;
-  /** On stderr, if that is a terminal. `stdout` and `note` erase it before they write. */
+  /** The progress line, present if stderr is a terminal. `stdout` and `note` erase it before they write. */
   readonly statusLine?: StatusLine | undefined;
 }
 

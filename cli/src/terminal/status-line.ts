@@ -2,7 +2,7 @@
 import { oneLine } from './text';
 
 export interface StatusLine {
-  /** Replaces the text. It may be called as often as there is news. */
+  /** Replaces the text. Redrawing is throttled, so it may be called at any rate. */
   show(text: string): void;
   /** Removes the line until the next `show`. */
   erase(): void;
@@ -10,7 +10,7 @@ export interface StatusLine {
 
 export const noStatusLine: StatusLine = { show() {}, erase() {} };
 
-/** A run that is over by then shows nothing. */
+/** The delay before the first draw, so that short runs show no progress. */
 const firstDrawMs = 1000;
 const redrawMs = 100;
 const eraseLine = '\r\x1b[K';
@@ -29,7 +29,7 @@ export function openStatusLine(
   };
   const draw = () => {
     cancel();
-    // A line that wraps could not be erased.
+    // Truncate to the terminal's width, because a wrapped line could not be erased.
     stream.write(`${eraseLine}${oneLine(text).slice(0, (stream.columns || 80) - 1)}`);
     [isDrawn, dueAt] = [true, performance.now() + redrawMs];
   };
@@ -37,7 +37,7 @@ export function openStatusLine(
     show(news) {
       text = news;
       const waitMs = dueAt - performance.now();
-      // A timer alone would not do: the work may not return to the event loop.
+      // Draw synchronously when due: a timer cannot fire while the work blocks the event loop.
       if (waitMs <= 0) draw();
       else timer ??= setTimeout(draw, waitMs).unref();
     },

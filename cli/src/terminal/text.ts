@@ -1,10 +1,10 @@
-/** Text on terminals: colours only where they are wanted, and nothing that would steer the terminal. */
+/** Terminal text helpers: colour detection, and escaping of control characters. */
 import pc from 'picocolors';
 
 /** The functions of picocolors, which do nothing where there is no colour. */
 export type Colours = ReturnType<typeof pc.createColors>;
 
-/** `NO_COLOR` forbids colours, `FORCE_COLOR` asks for them, else a terminal that can show them has them. */
+/** `NO_COLOR` turns colours off, and otherwise `FORCE_COLOR` decides. Without either, they are on for a terminal that is not dumb. */
 export function coloursFor(stream: { readonly isTTY?: boolean }, env: Readonly<Record<string, string | undefined>>): Colours {
   return pc.createColors(wantsColour(stream, env));
 }
@@ -17,7 +17,7 @@ function wantsColour(stream: { readonly isTTY?: boolean }, env: Readonly<Record<
   return stream.isTTY === true && env.TERM !== 'dumb';
 }
 
-/** The text with its control characters shown instead of obeyed, of the same length; tabs stay. */
+/** Replaces each control character except tab with one visible character, so the length stays the same. */
 export function printable(text: string): string {
   return text.replace(steering, (unit) => {
     const code = unit.charCodeAt(0);
@@ -25,11 +25,11 @@ export function printable(text: string): string {
   });
 }
 
-/** Control characters, and the marks that turn the direction of text. */
+/** Matches control characters other than tab, and Unicode bidirectional marks. */
 // biome-ignore lint/suspicious/noControlCharactersInRegex: these are what it looks for
 const steering = /[\u0000-\u0008\u000A-\u001F\u007F-\u009F\u200E\u200F\u202A-\u202E\u2066-\u2069]/g;
 
-/** The same for a text of several lines. */
+/** Like `printable`, but keeps line breaks. */
 export function printableLines(text: string): string {
   return text.split('\n').map(printable).join('\n');
 }
@@ -37,19 +37,19 @@ export function printableLines(text: string): string {
 /** A note or an error as stderr shows it. */
 export const noteText = (message: string): string => `netsplit: ${printableLines(message)}\n`;
 
-/** The text on one line. */
+/** Joins the lines with spaces, and makes control characters visible. */
 export function oneLine(text: string): string {
   return printable(text.replace(/(?<!\s)\s*[\r\n]\s*/g, ' '));
 }
 
-/** One argument as a POSIX shell reads it, without expanding anything. */
+/** Quotes an argument for a POSIX shell, if it needs quoting. */
 export const quoted = (word: string): string => (/^[\w=/.,:@-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`);
 
-/** The text with its commands as the user types them: under Mix, `netsplit` may not be on the PATH. */
+/** Under `mix netsplit`, prefixes the commands in the text with `mix`, because `netsplit` may not be on the PATH. */
 export const asTyped = (text: string, env: Readonly<Record<string, string | undefined>>): string =>
   env.NETSPLIT_UNDER_MIX ? text.replace(/(?<=`)netsplit [a-z]|(?<=: )netsplit decide /g, 'mix $&') : text;
 
-/** Markdown with headings and code set apart; the text itself stays, but for what `prose` makes of lines that are neither. */
+/** Colours the headings and code blocks of Markdown. All other lines are passed through `prose`. */
 export function highlighted(markdown: string, colours: Colours, prose: (line: string) => string = (line) => line): string {
   let fence: string | undefined;
   return markdown

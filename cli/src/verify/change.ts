@@ -1,4 +1,4 @@
-/** The diff of a fix, for a document that the team shares. */
+/** Builds the diff of a fix for the team's knowledge base, with secrets masked. */
 import path from 'node:path';
 import { structuredPatch } from 'diff';
 import { maskElixir } from '../../../core/text/mask';
@@ -25,7 +25,7 @@ export function changeLines({ root, repository, commit, changed }: VerifyRun): r
   return [...lines.slice(0, mostLines), ...rest].map((line) => printable(line.trimEnd()));
 }
 
-/** Matches the literals that a mask of single lines misses: `@secret "x"`, a heredoc, and a string below its key. */
+/** Matches the secret literals that line-by-line masking misses: `@secret "x"`, a heredoc, and a string on the line after its key. */
 const secretLiteral =
   /((?:cookie|password|secret|token|salt|(?:api|access|private|signing)_key)\w{0,40}(?::| =)?\s{1,80})(?:~[a-z])?(?:"""[\s\S]{0,8192}?"""|"(?:[^"\\\n]|\\.){0,4096}")/gi;
 

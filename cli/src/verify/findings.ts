@@ -27,11 +27,11 @@ export const occurrencesOf = ({ checks }: VersionResults): readonly Occurrence<F
     })),
   );
 
-/** Each version is read with its own comments, configuration and baseline. */
+/** Returns the suppressed failures of both versions, applying each version's own comments, configuration and baseline. */
 export async function silencedFailures(run: VerifyRun, parsed: Parsed, { preview }: LabRun, cwd: string): Promise<ReadonlySet<Failure>> {
   const now = unreported(run.after, await preview({ root: run.root, occurrences: occurrencesOf(run.after) }));
   if (now.length === 0) return new Set();
-  // A configuration or a baseline that the commit lacks has silenced nothing there.
+  // If the old commit's configuration or baseline cannot be loaded, treat nothing as suppressed there.
   const former = await findingsAtCommit(run, parsed, cwd).catch((error) =>
     error instanceof CommandFailure ? undefined : Promise.reject(error),
   );

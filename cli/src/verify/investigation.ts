@@ -17,7 +17,7 @@ const mostFiles = 20;
 
 const fromRoot = (file: string): string => file;
 
-/** The checks of the commit that have lost a failure, with only those failures. */
+/** Returns the race and drill checks of the old commit that had a failure which is now fixed, each with only those failures. */
 export function curedChecks({ before, after }: VerifyRun): readonly Check[] {
   return before.checks.flatMap((check) => {
     const remaining = after.checks.find(({ id }) => id === check.id)?.failures ?? check.failures;
@@ -26,7 +26,7 @@ export function curedChecks({ before, after }: VerifyRun): readonly Check[] {
   });
 }
 
-/** Replaces the directories of this machine in a line. */
+/** Replaces machine-specific directories in a line, such as the home directory with `~`. */
 function portable(line: string, { root, repository }: VerifyRun): string {
   const short = { [homedir()]: '~', [tmpdir()]: '$TMPDIR', [repository]: relativePath(root, repository), [root]: '.' };
   const longestFirst = Object.keys(short)
@@ -38,14 +38,14 @@ function portable(line: string, { root, repository }: VerifyRun): string {
     .replace(new RegExp(`(?<![\\w.])(?:${directories})(?![\\w-])`, 'g'), (found) => short[found] ?? found);
 }
 
-/** Any text as one line of Markdown that can be shared. Only its code spans keep their meaning. */
+/** Converts text to one line of Markdown without secrets or local paths. All markup except code spans is escaped. */
 export const sharedProse = (text: string, run: VerifyRun): string => proseMarkdown(portable(mask(oneLine(text)), run));
 
-/** `rootCause` is Markdown, and `flags` are those that shaped the runs. */
+/** `rootCause` is Markdown. `flags` are the command-line flags that affected the runs. */
 export function investigationBody(run: VerifyRun, verdict: Verdict, rootCause: string, flags: string): string {
   const commit = run.commit.slice(0, 10);
   const prose = (text: string) => sharedProse(text, run);
-  // A ref such as HEAD will name another commit by the time somebody reads this.
+  // Replace the ref with the commit hash: a ref such as HEAD will have moved by the time this is read.
   const pinned = (text: string) =>
     prose(text.replaceAll(` at ${run.ref}`, ` at ${commit}`).replaceAll(` since ${run.ref}`, ` since ${commit}`));
   const cured = curedChecks(run);

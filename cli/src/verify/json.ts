@@ -1,4 +1,4 @@
-/** A run of `netsplit verify` for programs: the JSON of `check` with the verdict and both versions' results. See docs/verify.md. */
+/** The JSON report of `netsplit verify`: that of `check`, plus the verdict and both versions' results. See docs/verify.md. */
 import type { Check, Suite, Verdict, VerifyRun } from '../../../lab/verify/result';
 import { jsonFailure as jsonDrillFailure } from '../drill/json';
 import type { Shown } from '../files/shown-paths';

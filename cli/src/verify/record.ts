@@ -21,13 +21,15 @@ export interface Recording {
   readonly notRecorded?: string;
 }
 
-/** The record of a fix is no part of that fix. */
+/** Removes the knowledge base from the changed files, because it is not part of the fix. */
 export function withoutKnowledgeBase(run: VerifyRun, base: KnowledgeBase | undefined): VerifyRun {
   const isRecord = (file: string) => knowledgeBases.includes(path.basename(file)) || path.resolve(run.root, file) === base?.file;
   return { ...run, changed: run.changed.filter((file) => !isRecord(file)) };
 }
 
-/** A failure to write is returned, so that the verdict of a long run is still reported. */
+/**
+ * Records a verified fix in the knowledge base. A write error is returned rather than thrown, so that a long run still reports its verdict.
+ */
 export function record(run: VerifyRun, verdict: Verdict, base: KnowledgeBase, parsed: Parsed): Recording {
   if (verdict.verdict !== 'fixed') return { notRecorded: `Nothing was written to ${base.shown}: only a verified fix is recorded.` };
   try {
@@ -63,7 +65,10 @@ function writeEntry(run: VerifyRun, verdict: Verdict, base: KnowledgeBase, parse
 /** Drops the scenario from a drill's name, since timing decides which of its scenarios fail. */
 const titleOf = ({ kind, name }: Check): string => (kind === 'drill' ? name.replace(/ \([^()]*\)$/, '') : name);
 
-/** One race or drill can catch another bug later. It is the same bug if the fixed files were the same at both commits. */
+/**
+ * Whether the files that the fix changes are identical at the `earlier` commit and the compared one. If not, the same race or drill has
+ * caught a different bug.
+ */
 function hasSameCode(earlier: string, { root, commit, changed }: VerifyRun): boolean {
   if (!/^[0-9a-f]{12}$/.test(earlier)) return false;
   const differing = gitRecords(root, '`--write`', ['diff-tree', '-r', '-z', '--name-only', '--relative', earlier, commit]);

@@ -1,4 +1,4 @@
-/** What `netsplit drill --from-tests` reports: its failures, what became of each store, and why it could not tell. */
+/** Turns a run of `netsplit drill --from-tests` into findings, a status for each store, and the problems that made it incomplete. */
 import type { LintFinding } from '../../../../core/lint/linter';
 import type { StoreFailure, StoreResult, TestDrillReport } from '../../../../lab/two-nodes/result';
 import type { Problem } from '../../lab/command';
@@ -6,12 +6,12 @@ import { type LabFinding, labFindingsOf, type Occurrence } from '../../lab/findi
 import type { Report } from '../../output/report';
 import { designKindFor } from './remedy';
 
-/** What of the command line the summary repeats. */
+/** The command-line options that affect the wording of the summary. */
 export interface Asked {
   readonly rolling?: boolean;
   readonly since?: string | undefined;
   readonly isVerbose: boolean;
-  /** A command for the same project, as the user would type it. */
+  /** Formats a `netsplit` command for the same project, as the user would type it. */
   readonly netsplit: (...words: string[]) => string;
   readonly isShard?: boolean;
 }
@@ -46,7 +46,7 @@ export interface ShownStore extends Omit<StoreResult, 'status'> {
 
 const order: readonly ShownStore['status'][] = ['failed', 'fixed', 'known', 'inconclusive', 'passed', 'local', 'not-crossed'];
 
-/** The stores after comments, the configuration and the baseline have applied, the worst first. */
+/** Returns the stores, worst status first, after applying suppression comments, the configuration and the baseline. */
 export function storesOf({ results }: Report, { stores, failures }: TestDrillReport): readonly ShownStore[] {
   const judged = stores.map((store): ShownStore => {
     const isOwn = (finding: LintFinding) => (finding as StoreFinding).occurrences.some(({ failure }) => failure.store.name === store.name);
@@ -60,10 +60,10 @@ export function storesOf({ results }: Report, { stores, failures }: TestDrillRep
   return judged.sort((a, b) => order.indexOf(a.status) - order.indexOf(b.status));
 }
 
-/** Whether a run on two nodes has judged it. A run without such a store is no pass. */
+/** Whether a run on two nodes reached a verdict on the store. A run without any such store is not a pass. */
 export const isCrossed = ({ status }: ShownStore): boolean => ['failed', 'fixed', 'known', 'passed'].includes(status);
 
-/** As in a race, the end of the time budget is a problem only if nothing was judged by then. */
+/** As in `race`, running out of the time budget is a problem only if no store has a verdict yet. */
 export function problemsOf({ stopped, stores }: TestDrillReport): readonly Problem[] {
   return stopped && (stopped.why !== 'time-budget' || !stores.some(isCrossed))
     ? [{ message: `not all tests ran: ${stopped.message}` }]

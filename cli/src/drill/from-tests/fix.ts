@@ -12,7 +12,10 @@ import { possibleCauseRules } from '../explaining-rules';
 import { storeFindingsOf } from './findings';
 import { remedyFor } from './remedy';
 
-/** The gated edits at the write, the read and the declaration. It never throws: a finding stands without them. */
+/**
+ * Returns the lint rules' edits, checked by the gate, at the failure's write, read and store declaration. Never throws: the finding is
+ * valid without edits.
+ */
 export async function editsFor(
   { rule, place, read, store }: StoreFailure,
   root: string,
@@ -52,7 +55,7 @@ export function chosenIn(report: Report, { only }: Fixing) {
   return only ? all.filter((one) => askedOf([one], report, only).length > 0) : all;
 }
 
-/** What the lab has found for them, with `by` as an index into this list. */
+/** Pairs each chosen failure with the result of trying to fix it. Remaps `fix.by` to an index into the returned list. */
 export function attemptsOf(report: Report, { failures, stopped }: TestDrillReport, fixing: Fixing): readonly Attempt[] {
   const all = chosenIn(report, fixing).flatMap((chosen) => chosen.finding.occurrences.map(({ failure }) => ({ chosen, failure })));
   const untried: Fix = { status: 'unproven', tried: [], ...(stopped && { stopped: stopped.message }) };

@@ -1,4 +1,4 @@
-/** What a terminal advises next. No event has this line, so an editor never shows it. */
+/** The next-step advice that ends a terminal report. It is not sent as an event, so editors never show it. */
 import type { TestDrillReport } from '../../../../lab/two-nodes/result';
 import type { Shown } from '../../files/shown-paths';
 import type { Report } from '../../output/report';

@@ -1,4 +1,4 @@
-/** What to do about a store that only one node has, by its kind and by what the run shows it to be. */
+/** Advice for a store that exists on only one node, based on its kind and on how the run saw it used. */
 import type { DesignKind } from '../../../../core/lint/rule';
 import type { StoreFailure } from '../../../../lab/two-nodes/result';
 
@@ -19,7 +19,7 @@ const remedies: Partial<Record<DesignKind, string>> = {
   configuration: 'Keep the value in the database, and broadcast each change so that every node reloads it.',
 };
 
-/** One sentence. */
+/** Returns one sentence of advice. */
 export function remedyFor(failure: StoreFailure): string {
   const { kind } = failure.store;
   if (failure.rule === 'drill-state-lost-at-deploy')

@@ -39,7 +39,7 @@ export async function runFromTests(parsed: Parsed, host: Host, labRun: LabRun): 
       editsFor:
         fixing &&
         (async (failure, _, texts) => {
-          // What a comment, the configuration or the baseline hides gets no edit.
+          // Build no edits for a finding that a comment, the configuration or the baseline suppresses.
           const found = await labRun.preview({ root, occurrences: occurrencesOf({ failures: [failure] }) });
           return chosenIn(found, fixing).length > 0 ? editsFor(failure, root, texts, host.note) : [];
         }),

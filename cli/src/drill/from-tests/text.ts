@@ -1,4 +1,6 @@
-/** A run of `netsplit drill --from-tests` for people: each failure with its steps by node, a line for each store, the verdict, and what to do next. */
+/**
+ * The text report of `netsplit drill --from-tests`: each failure with its steps by node, a line per store, the verdict, and the next step.
+ */
 import { groupBy } from '../../../../core/elixir/facts';
 import { counted, shortened } from '../../../../core/text/words';
 import type { Place } from '../../../../lab/history/place';
@@ -41,7 +43,7 @@ function story(finding: StoreFinding, shown: Shown, colours: Colours, width: num
   ];
 }
 
-/** A column for each node. Steps are sentences, so they wrap within their column. */
+/** Lays out the steps in one column per node, wrapping each within its column. */
 function stepLines(steps: readonly ShownStep[], shown: Shown, colours: Colours, width: number): readonly string[] {
   const gutter = String(steps.length).length + 2;
   const most = Math.max(20, Math.floor((Math.min(width, 120) - gutter - 5) / 2));
@@ -76,7 +78,7 @@ function storeLines(stores: readonly ShownStore[], shown: Shown, colours: Colour
   });
 }
 
-/** The tests that showed nothing, and the notes of the run. */
+/** Lists the tests that gave no result (already failing, inconclusive or not run), followed by the run's notes. */
 function gapLines(
   { tests: { ran, failing, inconclusive, notRun }, notes, stopped }: TestDrillReport,
   shown: Shown,
@@ -109,7 +111,7 @@ function gapLines(
   ];
 }
 
-/** The summary without its verdict. */
+/** Returns the summary's lines on stores and coverage gaps, without the verdict. */
 export function coverageOf(report: Report, run: TestDrillReport, shown: Shown): readonly string[] {
   return [...storeLines(storesOf(report, run), shown, plain), ...gapLines(run, shown)];
 }

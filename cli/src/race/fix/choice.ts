@@ -1,4 +1,4 @@
-/** Which findings get edits. */
+/** Chooses the findings that `race --fix` tries to fix, and their order. */
 import type { Candidate } from '../../../../core/cures/candidate';
 import { remedyOf } from '../../../../core/cures/remedy';
 import type { Fix } from '../../../../lab/race/proof/edit';
@@ -21,11 +21,11 @@ export interface Target {
   readonly line: number;
   readonly name: string;
   readonly finding: LabFinding<LabFailure, unknown>;
-  /** In words. It is known once edits have been asked for. */
+  /** Advice for fixing the finding by hand. Set once its edits have been built. */
   remedy?: string;
-  /** The one that the report shows anyway. */
+  /** The advice that the report shows even without `--fix`. */
   usualRemedy: string;
-  /** Takes the edits that the proof rejected out of both remedies. */
+  /** Updates `remedy` and `usualRemedy` so that they no longer recommend an edit that the lab rejected. */
   ruleOut?(fix: Fix): void;
 }
 
@@ -69,7 +69,7 @@ export function chooseFindings(report: Report, { only }: Fixing, root: string, n
             built.push(...candidates);
             return candidates;
           } catch (error) {
-            // The findings and the other proofs stand without it.
+            // Carry on: the findings and the other proofs are valid without this edit.
             note(oneLine(`could not build an edit for ${chosen.name}: ${error instanceof Error ? error.message : error}`));
             return [];
           }
@@ -80,7 +80,7 @@ export function chooseFindings(report: Report, { only }: Fixing, root: string, n
   return only ? askedOf(all, report, only) : rootsFirst(all);
 }
 
-/** Those at the line of `--finding`, or else the first with a related place there. */
+/** Returns the findings at the line of `--finding`, or else the first finding with a related location there. */
 export function askedOf<Each extends Target>(all: readonly Each[], report: Report, only: NonNullable<Fixing['only']>): readonly Each[] {
   const isAsked = (file: string, line: number) => file === only.path && line === only.line;
   const exact = all.filter(({ path: file, line }) => isAsked(file, line));
@@ -89,7 +89,10 @@ export function askedOf<Each extends Target>(all: readonly Each[], report: Repor
   return exact.length > 0 ? exact : all.filter(isNear).slice(0, 1);
 }
 
-/** A call that races with itself at a line which other races run too comes first: its edit goes there, and may make theirs needless. */
+/**
+ * Sorts likely root causes first: calls that race with themselves at a line that other races also run. Fixing that line may fix the others
+ * too.
+ */
 export function rootsFirst<Each extends { readonly finding: { readonly failure: Raced } }>(all: readonly Each[]): readonly Each[] {
   const failures = all.map(({ finding }) => finding.failure);
   const sharers = ({ finding: { failure } }: Each) => {

@@ -1,4 +1,4 @@
-/** Tells the lab which code an edit encloses, and puts probes there that record whether it ran. */
+/** Finds the code that an edit wraps, for example in a transaction, and inserts probes that record whether that code ran. */
 import { createHash } from 'node:crypto';
 import { diffLines } from 'diff';
 import { type Enclosed, enclosedBy, type Site } from '../../../../core/cures/enclosed';
@@ -7,7 +7,7 @@ import { lineAt, lineStarts } from '../../../../core/text/positions';
 import type { Edit, Enclosure, NamedPlace } from '../../../../lab/race/proof/edit';
 import { openEdited } from '../candidates';
 
-/** `texts` are those that earlier edits have left. */
+/** `texts` has the files' contents after earlier edits, by path. */
 export async function enclosureOf({ files }: Edit, root: string, texts: ReadonlyMap<string, string>): Promise<Enclosure> {
   const edited = new Map([...texts, ...files.map(({ path, after }) => [path, after] as const)]);
   const [former, now] = [await openEdited(root, texts), await openEdited(root, edited)];
@@ -19,12 +19,12 @@ export async function enclosureOf({ files }: Edit, root: string, texts: Readonly
   return withProbes(enclosedBy(former.scene, files, now.scene), prefix.slice(0, 12), (path) => saved?.scene.project.textOf(path) ?? '');
 }
 
-/** `prefix` keeps the probes apart from those of other edits. `savedText` is a file as the user has it, to which the places refer. */
+/** `prefix` makes the probe ids unique to this edit. `savedText` returns a file's unedited text, which the reported locations refer to. */
 export function withProbes({ acting, aborting, undoing, slow }: Enclosed, prefix: string, savedText: (path: string) => string): Enclosure {
   const placeOf = (site: Site) => namedPlaceOf(site, savedText(site.file.path));
   const probes = acting.map((site, index) => ({ ...site, id: `${prefix}-${index}` }));
   const texts = [...groupBy(probes, ({ file }) => file)].map(([file, own]) => {
-    // The stages of a pipe start at one offset, and the last stage has to open first.
+    // All stages of a pipeline start at the same offset, so the probe of the last (largest) stage must be outermost.
     const insertions = own.flatMap(probeAround).sort((x, y) => y.start - x.start || x.size - y.size);
     return [
       file.path,
@@ -40,7 +40,10 @@ export function withProbes({ acting, aborting, undoing, slow }: Enclosed, prefix
   };
 }
 
-/** No line moves, so stacks stay true. A capture counts when it is called, not when it is made. */
+/**
+ * Wraps an expression in a probe without adding lines, so that stack traces stay correct. A capture's probe fires when it is called, not
+ * when it is created.
+ */
 function probeAround({ file, e, id }: Site & { readonly id: string }) {
   const { start, end } = e.range;
   const [opening, size] = [`Elixir.Netsplit.Race.Covered.note("${id}", (`, end - start];
@@ -60,7 +63,10 @@ function namedPlaceOf({ file, e }: Site, saved: string): NamedPlace {
   return { path: file.path, line: savedLine(saved, file.text, lineAt(lineStarts(file.text), range.start) + 1, name), name };
 }
 
-/** The line of `saved` that has become `line` of `edited`. For a changed line it is the next that has `name`. */
+/**
+ * Maps `line` of `edited` back to its line in `saved`. A changed line maps to the first line that contains `name`, from the start of the
+ * change.
+ */
 function savedLine(saved: string, edited: string, line: number, name: string): number {
   let [old, now, changeStart] = [1, 1, 1];
   for (const { added, removed, count } of diffLines(saved, edited, { ignoreWhitespace: true })) {

@@ -13,9 +13,9 @@ export const fixFlags: Flags = {
 
 export interface Fixing {
   readonly writes: boolean;
-  /** A patch takes the place of the report. */
+  /** Whether a patch is printed instead of the report. */
   readonly printsPatch: boolean;
-  /** Its path is as reports show it. */
+  /** The location from `--finding`, with its path relative to the working directory. */
   readonly only: { readonly path: string; readonly line: number } | undefined;
 }
 
@@ -23,7 +23,7 @@ export interface Fixing {
 export function readFixing(parsed: Parsed, cwd: string): Fixing | undefined {
   requireWith(parsed, 'finding', ['fix', 'diff']);
   if (!parsed.has('fix') && !parsed.has('diff')) return undefined;
-  // A shard lacks the other scenarios that an edit may break.
+  // `--shard` is refused because a shard would miss the other scenarios that an edit may break.
   for (const name of ['fix', 'diff']) refuseTogether(parsed, name, ['shard', 'write-baseline']);
   const format = parsed.value('format');
   if (parsed.has('diff') && format !== undefined && format !== 'json' && format !== 'events')

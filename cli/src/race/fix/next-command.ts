@@ -1,8 +1,8 @@
-/** What a terminal advises next. No event has these lines, so an editor never shows them. */
+/** Next-step advice about `--fix` for terminal reports. It is not sent as an event, so editors never show it. */
 import type { Report } from '../../output/report';
 import { type RaceFinding, raceFindingsOf } from '../findings';
 
-/** The edits are for writes through a Repo. */
+/** Whether `--fix` is likely to have an edit. Its edits target writes through an Ecto Repo. */
 const mayHaveEdit = ({ severity, failure: { rule, steps, remedy } }: RaceFinding): boolean =>
   (severity === 'error' || severity === 'warning') &&
   rule !== 'race-nodes-differ' &&
@@ -14,5 +14,5 @@ export const toFindFixes = (report: Report): readonly string[] =>
     ? ['Run it again with --diff to look for a proven fix, or with --fix to apply one.']
     : [];
 
-/** `size` is `2 findings in 1 file`. */
+/** `size` is a phrase such as `2 findings in 1 file`. */
 export const toApply = (size: string): string => `--fix applies these edits, for ${size}.`;

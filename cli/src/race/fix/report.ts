@@ -18,10 +18,10 @@ import { filesOf, writeEdits } from './write';
 export interface Tried {
   readonly fixing: Fixing;
   readonly outcome: Outcome;
-  /** With all findings. */
+  /** The report before any fix, with all findings. */
   readonly found: Report;
   readonly chosen: readonly Target[];
-  /** The field of a finding in JSON that gets its `fix`. */
+  /** The key of a JSON finding under which `fix` is added. */
   readonly field: 'race' | 'twoNodes';
 }
 

@@ -1,11 +1,11 @@
-/** The edits of a run and their proofs, for people and for programs. */
+/** Renders the tried edits and their proofs as text or JSON. */
 import { structuredPatch } from 'diff';
 import type { EditedFile, Fix, Withheld } from '../../../../lab/race/proof/edit';
 import type { Shown } from '../../files/shown-paths';
 import { type Colours, oneLine, plain, printable } from '../../terminal/text';
 import type { Target } from './choice';
 
-/** A finding, and what trying its edits showed. */
+/** A finding, and the result of trying its candidate edits. */
 export interface Attempt {
   readonly chosen: Target;
   readonly fix: Fix;
@@ -21,7 +21,7 @@ function hunkLines({ path, before = '', after }: EditedFile, shown: Shown, colou
   ]);
 }
 
-/** A paragraph for each proven edit. `verb` leads it: `Fixed`. */
+/** Returns a paragraph for each proven edit, starting with `verb`: `Fixed` or `Would fix`. */
 export function provenTexts(attempts: readonly Attempt[], verb: string, colours: Colours, hunksIn?: Shown): readonly string[] {
   const proven = attempts.flatMap(({ chosen, fix }, index) => (fix.status === 'proven' ? { chosen, fix, index } : []));
   proven.sort((x, y) => x.fix.turn - y.fix.turn);
@@ -40,7 +40,9 @@ export function provenTexts(attempts: readonly Attempt[], verb: string, colours:
   });
 }
 
-/** A paragraph for each finding without a proven edit. Without `withRemedy` the usual remedy is left to the report. */
+/**
+ * Returns a paragraph for each finding without a proven edit. Advice that the report shows anyway is included only if `withAdvice` is set.
+ */
 export function unprovenTexts(attempts: readonly Attempt[], colours: Colours, shown: Shown, withRemedy = false): readonly string[] {
   return attempts.flatMap(({ chosen, fix }) => {
     if (fix.status !== 'unproven') return [];
@@ -65,7 +67,10 @@ export function unprovenTexts(attempts: readonly Attempt[], colours: Colours, sh
 
 const isSameEdit = (x: Withheld | undefined, y: Withheld): boolean => JSON.stringify(x?.edit.files) === JSON.stringify(y.edit.files);
 
-/** `earlier` is a finding whose paragraph has the same edit. */
+/**
+ * Renders an edit that ends the race but needs review. If the finding `earlier` has already shown the same edit, refers to it instead of
+ * repeating the diff.
+ */
 function withheldLines(
   { edit, because, reason }: Withheld,
   earlier: Target | undefined,

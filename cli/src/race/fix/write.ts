@@ -5,7 +5,7 @@ import { reasonOf } from '../../../../host/disk';
 import type { EditedFile, Fix } from '../../../../lab/race/proof/edit';
 import { checkWritable, writeFile } from '../../files/atomic-write';
 
-/** Each file once, from its text before the first edit to that after the last. */
+/** Merges the proven edits per file: `before` is the text before the first edit, and `after` the text after the last. */
 export function filesOf(fixes: readonly Fix[]): readonly EditedFile[] {
   const files = new Map<string, EditedFile>();
   const proven = fixes.filter((fix) => fix.status === 'proven').sort((x, y) => x.turn - y.turn);
@@ -16,7 +16,7 @@ export function filesOf(fixes: readonly Fix[]): readonly EditedFile[] {
 
 const changed = 'has changed since the run began';
 
-/** Returns the file that kept the edits from being written, and why. */
+/** Returns undefined on success. Otherwise rolls back, and returns the file that failed and the reason. */
 export function writeEdits(files: readonly EditedFile[], root: string): { readonly path: string; readonly reason: string } | undefined {
   const written: EditedFile[] = [];
   const placeOf = (file: EditedFile) => path.resolve(root, file.path);
