@@ -54,7 +54,7 @@ async function hover(name: string, part: string): Promise<unknown> {
 const check = shared(() => run(['check', '--format', 'concise', '--fail-on', 'never'], harbour));
 const review = shared(() => run(['review'], harbour));
 
-test('split brain: a node that promotes itself is made to check for a majority', async () => {
+test('split brain: the quick fix adds a majority check before a node promotes itself', async () => {
   assertMentions(await quickFix('pilot.ex', 'election-without-quorum'), /quorum\?/, /div\(cluster_size\(\), 2\) \+ 1/, /promote_self\(\)/);
 });
 
@@ -74,7 +74,7 @@ test('quorum: an off-by-one majority is corrected', async () => {
   assert.match(await quickFix('vote.ex', 'quorum-half-is-not-majority'), /majority = div\(member_count, 2\) \+ 1/);
 });
 
-test('quorum: a majority of a membership that shrinks becomes one of the configured size', async () => {
+test('quorum: the quick fix computes the majority from the configured cluster size, not the visible nodes', async () => {
   assert.match(
     await quickFix('roll_call.ex', 'quorum-from-visible-nodes'),
     /div\(configured_size\(\), 2\) \+ 1.*System\.fetch_env!\("CLUSTER_SIZE"\)/s,
@@ -89,15 +89,15 @@ test('lost update: a counter in a CRDT gets one key per replica', async () => {
   assertMentions(await quickFix('arrivals.ex', 'crdt-read-modify-write'), /Enum\.sum/, /DeltaCrdt\.put/);
 });
 
-test('partition: replicated tables without a strategy are made to require a majority', async () => {
+test('partition: the quick fix sets `majority: true` on replicated Mnesia tables', async () => {
   assert.match(await quickFix('manifests.ex', 'mnesia-no-partition-strategy'), /majority: true/);
 });
 
-test('partition: a remote call learns to handle an unreachable node', async () => {
+test('partition: the quick fix adds a `:badrpc` clause to a remote call', async () => {
   assert.match(await quickFix('customs.ex', 'rpc-badrpc-unhandled'), /\{:badrpc, reason\} ->/);
 });
 
-test('failure detection: node events with a reason are matched in their real shape', async () => {
+test('failure detection: the quick fix matches node events that carry a reason as three-element tuples', async () => {
   assert.match(await quickFix('radio.ex', 'monitor-nodes-message-shape'), /\{:node(?:up|down), peer, \w+\}/);
 });
 
@@ -105,11 +105,11 @@ test('Raft: a state machine that reads the clock is made deterministic', async (
   assert.match(await quickFix('clearances.ex', 'ra-machine-nondeterministic'), /meta\.system_time/);
 });
 
-test('a full mesh of more than 50 nodes is reported, with Partisan as a remedy', async () => {
+test('a full mesh of more than 50 nodes is reported, and Partisan is advised', async () => {
   assertMentions(line(await check(), /full-mesh-too-large/), /^config\/config\.exs/, /\b75\b/, /Partisan/);
 });
 
-test('last-write-wins by wall clock is reported as data loss, with a hybrid logical clock as a remedy', async () => {
+test('last-write-wins by wall clock is reported as data loss, and a hybrid logical clock is advised', async () => {
   assertMentions(line(await check(), /clock-wall-conflict-winner/), /tides\.ex/, /lost|lose/i, /hybrid logical clock|HLC/i);
 });
 

@@ -26,81 +26,81 @@ test('a decision is added to project-learnings.md, and the team’s own notes st
   assertMentions(text, /^\W*Decision.*Raft/im);
 });
 
-test('it describes what the project has today', async () => {
+test("the saved decision describes the project's current state", async () => {
   assertMentions(section(await berths(), /current state/i), /harbour/i, /libcluster|:ra\b|delta_crdt/);
 });
 
-test('it states the requirements: consistency, availability, partition tolerance and scale', async () => {
+test('the saved decision states the requirements: consistency, availability, partition tolerance and scale', async () => {
   const [strict, available] = (await Promise.all([berths(), orders()])).map((text) => section(text, /requirements/i));
   assertMentions(strict, /consistency.*strong/i, /availability.*sacrifice/i, /partition tolerance/i, /scale.*\b5\b/i);
   assertMentions(available, /consistency.*eventual/i, /availability.*critical/i, /scale.*\b4\b/i);
 });
 
-test('it compares Raft and a CRDT by pros, cons and a fit score', async () => {
+test('the saved decision compares Raft and a CRDT by pros, cons and score', async () => {
   for (const text of await Promise.all([berths(), orders()]))
     for (const option of [/^Raft/, /^CRDT/])
       assertMentions(section(section(text, /options/i), option), /\bpros?\b/i, /\bcons?\b/i, /\b\d+(?:\/| of )10\b.*\w{4}/);
 });
 
-test('it justifies the recommendation by the requirements', async () => {
+test('the saved decision justifies the recommendation by the requirements', async () => {
   assertMentions(section(await berths(), /recommendation/i), /Raft/, /strong/i, /\bCP\b/);
   assertMentions(section(await orders(), /recommendation/i), /CRDT/, /eventual/i, /\bAP\b/);
 });
 
-test('it explains the consistency levels', async () => {
+test('the saved decision explains the consistency levels', async () => {
   assertMentions(section(await berths(), /consistency/i), /linearizable/i, /sequential/i, /causal/i, /eventual/i, /cost/i);
 });
 
-test('it records the quorum, the state machine and the paths of reads and writes', async () => {
+test('the saved decision records the quorum, the state machine, and the read and write paths', async () => {
   assertMentions(section(await berths(), /quorum/i), /3 of 5/, /state machine.*Harbour\.Berths/i, /reads.*leader/i, /writes.*majority/i);
 });
 
-test('it records the cluster: setup, scale and discovery', async () => {
+test("the saved decision records the cluster's setup, size and discovery", async () => {
   assertMentions(section(await berths(), /cluster config/i), /Erlang/, /5 nodes/, /discovery.*Cluster\.Strategy/i);
 });
 
-test('it defines partition behaviour, its detection and the prevention of split brain', async () => {
+test('the saved decision covers partition behaviour, partition detection and split-brain prevention', async () => {
   const handling = section(await berths(), /partition handling/i);
   assertMentions(handling, /\bCP\b/, /detect/i, /split.brain.*majority/i);
   assertMentions(await berths(), /majority side.*available/i, /minority side.*(?:timeout|unavailable)/i);
 });
 
-test('its plan has implementation steps for this option', async () => {
+test('the saved plan has implementation steps for the chosen option', async () => {
   assertMentions(section(await berths(), /implementation/i), /^2\. /m, /apply\/3|state machine/);
   assertMentions(section(await orders(), /implementation/i), /^2\. /m, /sync|neighbour/i);
 });
 
-test('its plan tests a partition, locally and in staging', async () => {
+test('the saved plan tests a partition with `mix test` and with iptables', async () => {
   for (const text of await Promise.all([berths(), orders()])) assertMentions(section(text, /testing/i), /mix test/, /iptables/);
 });
 
-test('its plan says what to monitor and when to alert', async () => {
+test('the saved plan lists what to monitor and when to alert', async () => {
   assertMentions(section(await berths(), /monitoring/i), /alert/i, /quorum/i, /:ra\.\w+/);
   assertMentions(section(await orders(), /monitoring/i), /alert/i, /replica|DeltaCrdt/i);
 });
 
-test('its plan says how to roll back', async () => {
+test('the saved plan has rollback steps', async () => {
   for (const text of await Promise.all([berths(), orders()])) assertMentions(section(text, /rollback/i), /^1\. /m, /export|copy|previous/i);
 });
 
-test('it shows the configuration and the common operations as code', async () => {
+test('the saved decision shows the configuration and common operations as code', async () => {
   assertMentions(section(await berths(), /^configuration/i), /```elixir/, /config :ra\b/, /config :harbour\b/);
   assertMentions(section(await berths(), /operations/i), /```elixir/, /Harbour\.Berths\.reserve\(/, /Harbour\.Berths\.release\(/);
 });
 
-test('it warns of clock drift, quorum arithmetic, split brain and races', async () => {
+test('the saved decision warns of clock drift, quorum arithmetic, split brain and races', async () => {
   assertMentions(section(await berths(), /gotchas/i), /monotonic_time/, /div\(n, 2\) \+ 1/, /split.brain/i, /lost update|race/i);
 });
 
-test('it names the debugging tools: the remote observer, trace ids, node events and ping', async () => {
+test('the saved decision names debugging tools: observer, trace ids, node events and ping', async () => {
   assertMentions(section(await berths(), /debugging/i), /:observer\.start/, /Logger\.metadata\(trace_id/, /monitor_nodes/, /Node\.ping/);
 });
 
-test('it says how to watch the cluster size, the quorum and clock skew', async () => {
+test('the saved decision explains how to monitor cluster size, quorum and clock skew', async () => {
   assertMentions(await berths(), /cluster size.*Node\.list/i, /quorum.*alert.*\b3\b/i, /NTP/);
 });
 
-test('a design on a database is tested against a cut link with toxiproxy', async () => {
+test('the test plan of a database design cuts the connection with toxiproxy', async () => {
   assertMentions(section(await save({ kind: 'money', runs: 'postgres' }), /testing/i), /toxiproxy-cli toxic add/);
 });
 

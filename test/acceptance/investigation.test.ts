@@ -23,7 +23,7 @@ test('a saved investigation describes the symptom, and asks for frequency, condi
   assertMentions(await leaders(/symptom/i), /leader/, /how often|frequency/i, /conditions/i, /nodes:/i);
 });
 
-test('it lists hypotheses, each with a command that confirms it', async () => {
+test('an investigation lists hypotheses, each with a command to confirm it', async () => {
   const hypotheses = (await leaders(/hypothes/i)).split(/^#+ /m).slice(1);
   assert.ok(hypotheses.length >= 3);
   for (const hypothesis of hypotheses) assert.match(hypothesis, /```elixir/);
@@ -34,11 +34,11 @@ test('two leaders are traced to the election without a quorum in the project’s
   assertMentions(await leaders(/root cause/i), /election/i);
 });
 
-test('it shows the project’s code before and after a fix', async () => {
+test("an investigation shows the project's code before and after the fix", async () => {
   assertMentions(await leaders(/^fix/i), /before[\s\S]*div\(member_count, 2\)\n[\s\S]*after[\s\S]*div\(member_count, 2\) \+ 1/i);
 });
 
-test('it says how to verify the fix in a split of three and two, and how to prevent a regression', async () => {
+test('an investigation explains how to verify the fix in a 3/2 split and prevent a regression', async () => {
   assertMentions(await leaders(/verif/i), /(?:three|3).*leader.*(?:two|2)/, /regression.*(?:test|alert)/i);
 });
 
@@ -60,34 +60,34 @@ test('step: partition the nodes with iptables, and heal them', async () => {
   assertMentions(await step(/partition/), /iptables -[IA] INPUT .*-j DROP/, /iptables -D INPUT .*-j DROP/);
 });
 
-test('a node is cut from its database with toxiproxy, and healed', async () => {
+test('the calls-hang investigation shows how to cut and restore a connection with toxiproxy', async () => {
   assertMentions(await hang(), /toxiproxy-cli create/, /toxiproxy-cli toxic add/, /toxiproxy-cli toxic remove/);
 });
 
-test('a production node is observed from a hidden node', async () => {
+test('the calls-hang investigation shows how to run observer from a hidden node', async () => {
   assertMentions(await hang(), /--hidden/, /Node\.connect\(/, /:observer\.start\(\)/);
 });
 
-test('nodes that disagree after a partition get a cause in the code and a way to recover', async () => {
+test('the nodes-disagree investigation points to a cause in the code and explains recovery', async () => {
   assertMentions(section(await disagreement(), /evidence/i), /manifests\.ex/);
   assertMentions(section(await disagreement(), /hypothes/i), /set_master_nodes/);
 });
 
-test('conflicts and stale replicas get their remedies: vector clocks, a merge, an OR-Set and read repair', async () => {
+test('the nodes-disagree investigation advises vector clocks, merging, an OR-Set and read repair', async () => {
   assertMentions(section(await disagreement(), /hypothes/i), /vector clock/i, /merge/i, /OR-Set/, /read repair/i);
 });
 
-test('lost increments get their remedies: optimistic locking, a G-Counter and a PN-Counter', async () => {
+test('the lost-increments investigation advises optimistic locking, a G-Counter and a PN-Counter', async () => {
   const text = await investigate('counter-loses-increments')();
   assertMentions(section(text, /evidence/i), /fuel\.ex/);
   assertMentions(section(text, /hypothes/i), /optimistic locking/i, /G-Counter/, /PN-Counter/);
 });
 
-test('events out of order get causal delivery with vector clocks', async () => {
+test('the events-out-of-order investigation advises causal delivery with vector clocks', async () => {
   assertMentions(section(await investigate('events-out-of-order')(), /hypothes/i), /causal/i, /vector clock/i);
 });
 
-test('leases that expire at the wrong time get monotonic time and NTP monitoring', async () => {
+test('the expires-at-wrong-time investigation advises monotonic time and NTP monitoring', async () => {
   assertMentions(await investigate('expires-at-wrong-time')(), /berth_lease\.ex/, /monotonic/, /NTP offset/);
 });
 

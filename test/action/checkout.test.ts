@@ -1,4 +1,4 @@
-/** The step `plan` in the kinds of checkout that a job can have. The origins are on this disk. */
+/** Tests the action's `plan` step on shallow, partial, sparse and other checkouts. The remotes are local repositories. */
 import assert from 'node:assert/strict';
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import path from 'node:path';
@@ -67,16 +67,16 @@ function plan(workspace: string, inputs: Texts = {}, env: Texts = {}) {
   return { ...commands[0]!, warning, output };
 }
 
-/** What a command reads of the files that changed. */
+/** Returns the base commit's texts of the changed files, as `--changed-since` reads them. */
 const formerTexts = (workspace: string) =>
   [...readPast(base, workspace, []).changed.values()].map((source) => source.kind === 'text' && source.text).sort();
 
 const withSubmodules = ['--depth=1', '--recurse-submodules', '--shallow-submodules'];
 
-test('a checkout of another user is trusted, with its submodules, and nothing else is', () => {
+test('plan marks a checkout owned by another user and its submodules as safe, but no other repository', () => {
   const workspace = clone(...withSubmodules);
   const home = writeProject({ config: '[user]\nname = Kept\n' });
-  // Git's own switch for tests, since only root can give files away.
+  // Simulate another owner with Git's test switch, since only root can chown files.
   const foreign = { GIT_TEST_ASSUME_DIFFERENT_OWNER: '1', GIT_CONFIG_NOSYSTEM: '1', GIT_CONFIG_GLOBAL: path.join(home, 'config') };
   const { since, warning, env } = plan(workspace, { 'working-directory': 'lib' }, foreign);
   assert.deepEqual([since, warning], [base, undefined]);
@@ -89,7 +89,7 @@ test('a checkout of another user is trusted, with its submodules, and nothing el
   });
 });
 
-test('without git or a repository it warns, and does not advise more history', () => {
+test('without git or a repository, plan warns and does not mention fetch-depth', () => {
   for (const { since, warning = '' } of [plan(clone(), {}, { PATH: temporaryDirectory() }), plan(temporaryDirectory())]) {
     assert.equal(since, undefined);
     assert.match(warning, /covers the whole project.*Install git/);
@@ -97,7 +97,7 @@ test('without git or a repository it warns, and does not advise more history', (
   }
 });
 
-test('a submodule whose former commit cannot be fetched is named', () => {
+test('plan warns about a submodule whose base commit cannot be fetched', () => {
   const workspace = clone(...withSubmodules);
   git(path.join(workspace, 'inner'), 'remote', 'remove', 'origin');
   const { since, warning = '' } = plan(workspace);
@@ -105,7 +105,7 @@ test('a submodule whose former commit cannot be fetched is named', () => {
   assert.match(warning, /count as unchanged.*`inner`/);
 });
 
-test("a partial clone gets the base's files, or a warning", () => {
+test("in a partial clone, plan fetches the base commit's files, or warns if it cannot", () => {
   for (const flags of [['--filter=blob:none'], ['--filter=tree:0'], ['--filter=blob:none', '--sparse']]) {
     const workspace = clone(...flags);
     if (flags.includes('--sparse')) git(workspace, 'sparse-checkout', 'set', 'lib');
@@ -127,7 +127,7 @@ test('at depth 1, `changed-since` takes ancestors, short hashes and keywords in 
   assert.throws(() => since('0123abcd'), /Give the full hash/);
 });
 
-test('a shard has a folder to cache, and only the first saves the build', () => {
+test('a later shard gets an existing cache folder, but only the first shard saves the build', () => {
   const workspace = temporaryDirectory();
   const [one, two] = ['1/3', '2/3'].map((shard) => plan(workspace, { check: 'false', race: 'true', shard }).output);
   assert.ok(existsSync(two!('cache-paths')));

@@ -1,4 +1,4 @@
-/** action.yml as data. */
+/** Parses action.yml for the tests of the GitHub Action. */
 import { readFileSync } from 'node:fs';
 import { parse } from 'yaml';
 

@@ -1,4 +1,4 @@
-/** action.yml, and every workflow and pipeline in the manual. */
+/** Validates action.yml, and the GitHub workflows and GitLab pipeline in the docs. */
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { cpSync, readdirSync, readFileSync, symlinkSync } from 'node:fs';
@@ -26,7 +26,7 @@ const blocks = pages.flatMap((page) =>
 
 const jobOf = (steps: readonly Step[]) => ({ 'runs-on': 'ubuntu-latest', strategy: { matrix: { shard: [1, 2] } }, steps });
 
-/** A block that only lists steps gets a job around it. */
+/** The GitHub workflows in the docs. A block that only lists steps is wrapped in a job. */
 const workflows = blocks
   .filter(({ text }) => /\b(?:uses|runs-on):/.test(text))
   .map(({ page, text }) => ({
@@ -34,7 +34,9 @@ const workflows = blocks
     text: Array.isArray(parse(text)) ? stringify({ on: 'push', jobs: { job: jobOf(parse(text)) } }) : text,
   }));
 
-/** actionlint reads the inputs and outputs only of a local action. Returns its complaints. */
+/**
+ * Returns actionlint's errors for a workflow. The action is copied in, because actionlint checks inputs and outputs only for local actions.
+ */
 function lint(workflow: string): string {
   const cwd = writeProject({ '.github/workflows/ci.yml': workflow.replace(/YOUR-ORG\/netsplit@\S+/g, './netsplit') });
   cpSync('action.yml', path.join(cwd, 'netsplit/action.yml'));
@@ -69,7 +71,7 @@ test('actionlint accepts each workflow, and refuses a wrong input, output or scr
 });
 
 test('actionlint accepts the steps of the action, and refuses a wrong input, step or script', { skip }, () => {
-  // It does not read the steps of a composite action, so they become a reusable workflow.
+  // actionlint does not check the steps of a composite action, so wrap them in a reusable workflow.
   const on = { workflow_call: { inputs: mapValues(action.inputs, () => ({ type: 'string' })) } };
   const job = { ...jobOf(action.runs.steps), outputs: mapValues(action.outputs, ({ value }) => value) };
   const text = stringify({ on, jobs: { job } }, { lineWidth: 0 });
@@ -80,7 +82,7 @@ test('actionlint accepts the steps of the action, and refuses a wrong input, ste
   assert.match(lint(text.replace('"$NETSPLIT_PLAN"', '$NETSPLIT_PLAN')), /SC2086/);
 });
 
-test('no expression is a part of a script', () => {
+test('no `run:` script of the action interpolates a workflow expression', () => {
   for (const { run = '' } of action.runs.steps) assert.doesNotMatch(run, /\$\{\{/);
 });
 
@@ -103,13 +105,13 @@ test('the manual lists the inputs and outputs of action.yml', () => {
 const pipeline = parse(blocks.find(({ text }) => text.startsWith('.netsplit:'))!.text);
 const codeQuality: string = pipeline['.netsplit'].artifacts.reports.codequality;
 
-/** The script of a job, without the lines that install. */
+/** Returns the script of a GitLab job, without its installation commands. */
 const scriptOf = (name: string): string =>
   [...pipeline['.netsplit'].before_script, ...pipeline[`netsplit-${name}`].script]
     .filter((line) => /^(?:export|netsplit) /.test(line))
     .join('\n');
 
-test('GitLab races and drills as GitHub does, and allows the host of its database', () => {
+test('the GitLab pipeline passes race and drill the same arguments as the GitHub workflow, and allows its database host', () => {
   const { variables, services } = pipeline['.netsplit-lab'];
   for (const [name, { flags }] of Object.entries({ race, drill })) {
     for (const base of ['', 'c0ffee']) {

@@ -1,4 +1,4 @@
-/** A stand-in for GitHub's runner. It runs the steps of action.yml, and refuses what it does not know. */
+/** A fake GitHub runner. It runs the steps of action.yml, and fails on any syntax that it does not support. */
 import assert from 'node:assert/strict';
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -21,12 +21,12 @@ export interface Job {
 
 const [temporary, cacheHome] = [temporaryDirectory(), temporaryDirectory()];
 
-/** As GitHub unpacks it: without `.git`, `node_modules` and `dist`. */
+/** A copy of this repository as GitHub unpacks an action: without `.git`, `node_modules` and `dist`. */
 export const actionPath = path.join(temporaryDirectory(), 'the action');
 for (const file of askGit('.', 'ls-files', '-z', '--cached', '--others', '--exclude-standard', ':!test').split('\0'))
   if (file !== 'node_modules' && existsSync(file)) cpSync(file, path.join(actionPath, file));
 
-/** Newest first. */
+/** The entries of the fake actions/cache, newest first. */
 export const caches: { readonly key: string; readonly paths: string; readonly folder: string }[] = [];
 
 export async function runAction(job: Job) {
@@ -54,7 +54,7 @@ export async function runAction(job: Job) {
   return { status, log, summary, commands, context, outputs: mapValues(action.outputs, ({ value }) => expand(value)) };
 }
 
-/** False is the empty text. */
+/** Evaluates a workflow expression. False is represented by the empty string. */
 function evaluate(expression: string, context: ReadonlyMap<string, string>): string {
   const operands = (operator: string) => expression.split(` ${operator} `).map((part) => evaluate(part, context));
   if (expression.includes(' || ')) return operands('||').find(Boolean) ?? '';
@@ -88,10 +88,10 @@ async function runScript({ run = '', shell }: Step, own: Texts, job: Job) {
   };
   const [event, payload] = job.event ?? ['schedule', { schedule: '17 3 * * *' }];
   const env = {
-    // A job does not run within `npm test`.
+    // Drop the variables set by `npm test`, which a real job does not have.
     ...Object.fromEntries(Object.entries(labEnv).filter(([name]) => !/^(?:npm_config_local_prefix|NODE_TEST_CONTEXT)$/.test(name))),
     XDG_CACHE_HOME: cacheHome,
-    // Only the first build downloads, and with this variable each start of Node parses all certificates.
+    // Only the first build downloads anything. Later runs unset this variable, which makes Node parse all certificates at each start.
     ...(caches.length > 0 && { NODE_EXTRA_CA_CERTS: undefined }),
     CI: 'true',
     GITHUB_ACTIONS: 'true',

@@ -1,4 +1,7 @@
-/** The steps of action.yml, from its sources to a job's annotations, summary and outputs. The first job builds, and the others restore that. */
+/**
+ * End-to-end tests of action.yml: annotations, summary and outputs. The first job builds Netsplit, and later ones restore that build from
+ * the cache.
+ */
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { chmodSync, cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
@@ -71,7 +74,7 @@ test('a pull request at depth 1, without credentials, fails on its own finding a
   assert.equal(next.context.get('steps.cache.outputs.cache-hit'), 'false', 'restored from the earlier commit');
 });
 
-test('a change of the sources changes the key of the build', () => {
+test("changing the action's sources changes the build's cache key", () => {
   const keyOf = () => {
     const env = { GITHUB_OUTPUT: path.join(temporaryDirectory(), 'output') };
     spawnSync(process.execPath, [path.join(actionPath, 'scripts/action/bootstrap.mjs'), 'identify'], { env });
@@ -103,7 +106,7 @@ for (const [name, sha, job, expected] of events) {
   });
 }
 
-test('persisted credentials are used, and an unusable Node on the PATH gives way to the tool cache', async () => {
+test('the action uses persisted credentials, and falls back to the tool cache if Node on the PATH is broken', async () => {
   const checkout = origin.checkOut(merge);
   git(checkout.workspace, 'config', `http.${checkout.server}/.extraheader`, `AUTHORIZATION: ${authorization}`);
   const tools = writeProject({ 'broken/node': '#!/bin/sh\nexit 1\n' });
@@ -114,13 +117,13 @@ test('persisted credentials are used, and an unusable Node on the PATH gives way
   assert.deepEqual(annotated(await run(merge, { ...checkout, event: pullRequest(), env })), ['new']);
 });
 
-test('without access to the base it warns, and reports everything', async () => {
+test('without access to the base commit, the action warns and reports all findings', async () => {
   const [later, added, old, warning] = annotated(await run(merge, { event: pullRequest(), inputs: { token: '' } }));
   assert.deepEqual([later, added, old], ['later', 'new', 'old']);
   assert.match(warning!, /^::warning .*covers the whole project.*403.*fetch-depth: 0/);
 });
 
-test('what could not run is never green, and says why', async () => {
+test('a command that cannot run fails the job with status 2 and a reason', async () => {
   for (const [inputs, reason] of [
     [{ 'working-directory': 'gone\n::notice::injected' }, /is no folder/],
     [{ 'changed-since': '--upload-pack=touch' }, /no branch, tag or commit/],
@@ -135,7 +138,7 @@ test('what could not run is never green, and says why', async () => {
   }
 });
 
-test('inputs, paths and code stay text in the shell, the log and the summary', async () => {
+test('inputs, paths and code cannot inject shell commands, workflow commands or HTML', async () => {
   const checkout = origin.checkOut(main);
   const [folder, file] = ['a "b" $(touch ran)', '`touch ran`|<img src=x>,\n::notice::injected.ex'];
   writeProject({ [`${folder}/${file}`]: faulty('Odd').replace(')\n', ') # ##[notice]injected ``` </details><img>\n') }, checkout.workspace);
@@ -153,14 +156,14 @@ test('inputs, paths and code stay text in the shell, the log and the summary', a
 const racing = { 'working-directory': 'polls', check: 'false', race: 'true' };
 const warm = { XDG_CACHE_HOME: temporaryDirectory() };
 
-test('a race shows its steps; an empty shard and an empty change pass', async () => {
+test('a failed race shows its steps in the summary; an empty shard or an empty change passes', async () => {
   const checkout = origin.checkOut(merge);
   const ran = await run(merge, { ...checkout, event: pullRequest(), inputs: racing });
   assertStatus(ran, 1);
   assert.match(ran.commands.join('\n'), /^::error file=polls\/lib\/polls\/tally\.ex,.*race-not-serializable/);
   assert.match(ran.summary, /## Netsplit race: failed[\s\S]*<details>[\s\S]*:ets\.lookup :votes/);
   assert.notDeepEqual(readdirSync(path.join(caches[0]!.folder, '0')), [], 'the agent is cached');
-  // The other jobs have keys of their own, and would each compile the agent.
+  // Reuse the compiled agent: the other jobs have different cache keys, and would each compile it again.
   cpSync(path.join(caches[0]!.folder, '0'), path.join(warm.XDG_CACHE_HOME, 'netsplit/lab/agents'), { recursive: true });
 
   const inputs = { ...racing, check: 'true', drill: 'true', shard: '9/999', 'race-args': '--from-tests', 'changed-since': merge };

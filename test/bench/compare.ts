@@ -1,5 +1,5 @@
-// npm run bench:compare -- [--no-growth] PATH…: `netsplit check` beside `ast-grep scan` with ten patterns, on a copy of each project (default:
-// examples/tickets). Needs GNU time.
+// npm run bench:compare -- [--no-growth] PATH…
+// Compares `netsplit check` with `ast-grep scan` (ten patterns) on a copy of each project (default: examples/tickets). Needs GNU time.
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
@@ -22,7 +22,7 @@ const patterns = [
   'case $ANSWER do $$$ end',
 ];
 
-/** Seconds and megabytes. */
+/** Times are in seconds, and peak memory is in megabytes. */
 interface Cost {
   readonly wall: number;
   readonly cpu: number;
@@ -47,7 +47,7 @@ function compare(folder: string, grow: Grow | undefined, print: (line: string) =
 function compareRuns(project: string, scratch: string, print: (line: string) => void): void {
   const [scan, files] = [scanner(scratch), bySize(project)];
   const runs = Array.from({ length: rounds }, (_, round) => {
-    // Each round edits another file: from the smallest fifth up to the largest.
+    // Each round edits a file from a different size quintile, smallest first.
     const file = files[Math.floor(((round + 0.5) / rounds) * files.length)] as string;
     return {
       'first run': firstCheck(project, scratch),
@@ -76,7 +76,7 @@ function compareSizes(projectOf: (copies: number) => string, scratch: string, pr
   print(`With ten times the code, a first run takes ${first} times as long, and one after an edit ${edited} times.`);
 }
 
-/** The modules of the application, the smallest first. */
+/** Returns the `.ex` files under `lib/`, smallest first. */
 function bySize(project: string): readonly string[] {
   return readdirSync(project, { recursive: true, encoding: 'utf8' })
     .filter((file) => /^(?:apps\/[^/]+\/)?lib\/.*\.ex$/.test(file))
@@ -94,7 +94,7 @@ function firstCheck(project: string, scratch: string): Cost {
 
 let edits = 0;
 
-/** The function goes before the first one, so that all others move. */
+/** Adds a function to `file` and times a check. The function is inserted first, so that the offsets of all others change. */
 function checkAfterEdit(file: string, project: string, scratch: string): Cost {
   const text = readFileSync(file, 'utf8');
   const edited = text.replace(/^(?= {2}(?:@doc|@spec|@impl|defp?) |end\b)/m, `  def added_${edits++}(value), do: List.wrap(value)\n\n`);
@@ -103,7 +103,7 @@ function checkAfterEdit(file: string, project: string, scratch: string): Cost {
   return check(project, scratch);
 }
 
-/** ast-grep as npm has it, which nothing else here needs. */
+/** Returns a function that times an ast-grep scan. ast-grep is fetched with `npm exec`, because only this benchmark needs it. */
 function scanner(scratch: string): (project: string) => Cost {
   const { stdout, stderr, status } = spawnSync('npm', ['exec', '--yes', `--package=${astGrep}`, '-c', 'command -v ast-grep'], {
     encoding: 'utf8',

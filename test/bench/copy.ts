@@ -1,4 +1,4 @@
-// npm run bench:copy [-- race|drill]: what a large ignored folder adds to the time of a race and a drill.
+// npm run bench:copy [-- race|drill]: measures how much a large git-ignored folder slows down a race and a drill.
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
 import { mkdirSync, writeFileSync } from 'node:fs';
@@ -8,13 +8,13 @@ import { timedNetsplit } from './timed';
 
 const limit = 1.3;
 
-/** `rounds` follow the first run. A drill is long, and mostly waits. */
+/** `rounds` is the number of runs after the first. A drill gets only one, because it is long and mostly waits. */
 const commands = {
   race: { args: ['race', '--call', 'Shop.add()', '--observe', 'Shop.count()'], rounds: 3 },
   drill: { args: ['drill', '--scenario', 'replace'], rounds: 1 },
 };
 
-/** `ignored` is a line of `.gitignore`. */
+/** Writes a project with `count` extra files of `bytes` bytes each. `ignored` is the `.gitignore` pattern that covers them. */
 function project(ignored: string, count: number, bytes: number, fileOf: (index: number) => string): string {
   const root = writeProject({
     '.gitignore': `${ignored}\n`,
@@ -36,7 +36,7 @@ function project(ignored: string, count: number, bytes: number, fileOf: (index: 
 
 const median = (values: readonly number[]): number => [...values].sort((a, b) => a - b)[values.length >> 1] ?? Number.NaN;
 
-/** `only` names one of the commands. */
+/** Prints the timings, and returns whether all are within the limit. `only` selects `race` or `drill`. */
 async function measureCopies(only: string | undefined, print: (line: string) => void): Promise<boolean> {
   assert.ok(only === undefined || only in commands, 'Name race or drill.');
   const projects = Object.entries({
@@ -54,7 +54,7 @@ async function measureCopies(only: string | undefined, print: (line: string) => 
       assert.ok(run.status === 0 || run.status === 1, run.stderr);
       return run.seconds;
     };
-    // The agent is compiled once for all projects.
+    // Warm-up run: it compiles the agent, which all projects share.
     await seconds(project('', 0, 0, String));
     const times = projects.map((): number[] => []);
     for (let round = 0; round <= rounds; round++) for (const [index, [, cwd]] of projects.entries()) times[index]?.push(await seconds(cwd));

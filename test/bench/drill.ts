@@ -8,7 +8,7 @@ import { release } from '../support/lab-versions';
 import { timed, timedNetsplit } from './timed';
 
 const limits = { ratio: 0.5, ofRelease: 1.2, megabytes: 300 };
-/** Each with the most that it may take, as a multiple of the first. */
+/** The flags of each run, and its time limit as a multiple of the first run's time. */
 const runs: readonly (readonly [string, number?])[] = [
   ['--nodes 3'],
   ['--nodes 3 --offline', 1.1],
@@ -18,7 +18,7 @@ const runs: readonly (readonly [string, number?])[] = [
 ];
 const header = `| Project | Flags | Result | Time | Peak memory | Compared | Ratio |\n${'| --- '.repeat(7)}|`;
 
-/** One `:global` process that every node takes over. It passes every scenario, so that none ends early. */
+/** Writes a project with one `:global` process that any node can take over. It passes every scenario, so that none ends early. */
 function generatedProject(): string {
   return release('v1', {
     '.gitignore': '_build\n',
@@ -53,7 +53,7 @@ function generatedProject(): string {
   });
 }
 
-/** The other tool needs `mix compile`, which must not write to the original. */
+/** Copies the project, because the `--compare` tool needs `mix compile`, which must not write to the original. */
 function copyOf(project: string): string {
   const copy = temporaryDirectory();
   cpSync(project, copy, { recursive: true, preserveTimestamps: true });
@@ -85,7 +85,10 @@ async function compareWithRelease(projects: readonly string[], cli: string, prin
   return isWithinLimits;
 }
 
-/** `compare` is a program or a Node script that drills three nodes of the compiled project whose directory it gets. */
+/**
+ * Prints the timings, and returns whether all are within the limits. `compare` is another tool (a program or Node script) that takes the
+ * directory of a compiled project and drills it on three nodes.
+ */
 async function measureDrills(projects: readonly string[], compare: string | undefined, print: (line: string) => void): Promise<boolean> {
   let isWithinLimits = true;
   print(header);
@@ -112,7 +115,7 @@ async function measureDrills(projects: readonly string[], compare: string | unde
   return isWithinLimits;
 }
 
-/** Exit status 1 means findings, as for Netsplit. */
+/** Times the `--compare` tool, in seconds. Exit status 1 is accepted: as in Netsplit, it means findings. */
 async function timeOf(command: string, project: string): Promise<number> {
   const [program, args] = /\.[cm]?js$/.test(command) ? [process.execPath, [command, project]] : [command, [project]];
   const { seconds, status, stdout, stderr } = await timed(program, args, project, labEnv);

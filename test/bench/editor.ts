@@ -1,4 +1,6 @@
-// npm run bench:editor -- [PATH…]: how long a keystroke takes in a project of 10,000 files, copies of one application, beside a parse of the edited file.
+// npm run bench:editor -- [PATH…]
+// Compares the time from a keystroke to diagnostics with the time to parse the edited file. The project has 10,000 files, made of copies of
+// one application.
 import assert from 'node:assert/strict';
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -14,7 +16,7 @@ const lines = 2_000;
 
 interface Measured {
   readonly report: string;
-  /** Of the kinds of keystroke, in parses. */
+  /** The latency of the slowest kind of keystroke, as a multiple of the parse time. */
   readonly worst: number;
 }
 
@@ -33,7 +35,7 @@ async function measureEditor(project: string): Promise<Measured> {
 
 async function measureIn(editor: Editor, project: string): Promise<Measured> {
   const sources = readdirSync(project, { recursive: true, encoding: 'utf8' }).filter((file) => file.endsWith('.ex'));
-  // The longest file there is, until it has enough lines: its modules call one another as they did.
+  // Build the edited file by repeating the longest source file until it has enough lines. The copies keep their original calls.
   const longest = sources.map((file) => readFileSync(path.join(project, file), 'utf8')).sort((a, b) => b.length - a.length)[0] ?? '';
   let text = '';
   for (let copy = 0; text.split('\n').length < lines; copy++) text += longest.replace(/^defmodule \S+/gm, `$&.Copy${copy}`);

@@ -1,8 +1,8 @@
-// Large projects for benchmarks, made of a small one.
+// Builds large benchmark projects by replicating a small one.
 import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 
-/** Writes so many copies of the code of the first project below a folder as one project, each with modules of its own. */
+/** Writes a project to `project` with `copies` copies of the outermost Mix project in `folder`. Each copy gets its own module names. */
 export function grownProject(folder: string, copies: number, project: string): string {
   mkdirSync(project);
   const own = readdirSync(folder, { recursive: true, encoding: 'utf8' }).filter(

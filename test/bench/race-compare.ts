@@ -1,4 +1,4 @@
-// `npm run bench:race -- --compare CLI`: this build and another one, in turns, on one project that Mix has built.
+// `npm run bench:race -- --compare CLI`: times this build and another one alternately, on the same compiled project.
 import assert from 'node:assert/strict';
 import { rmSync } from 'node:fs';
 import path from 'node:path';
@@ -7,7 +7,7 @@ import type { Environment } from '../../lab/nodes/child';
 import { mixExs, temporaryDirectory, writeProject } from '../support/lab';
 import { timed, timedNetsplit } from './timed';
 
-/** `--diff` does the work of `--fix`, and leaves the sources for the next run. */
+/** The flags of each stage. `--diff` does the same work as `--fix`, but leaves the sources unchanged for the next run. */
 const flagsOf = { first: [], again: [], fix: ['--diff'] };
 
 export type Stage = keyof typeof flagsOf;
@@ -33,9 +33,9 @@ export async function compareBuilds(
 ): Promise<Measured[]> {
   const compiled = await timed('mix', ['compile'], cwd, { ...env, MIX_ENV: 'test' });
   assert.equal(compiled.status, 0, compiled.stderr);
-  // With a cache of its own, neither build makes that of the other stale.
+  // Separate caches keep the two builds from invalidating each other's entries.
   const builds = [undefined, other].map((cli) => ({ cli, env: { ...env, XDG_CACHE_HOME: temporaryDirectory() } }));
-  // The agent is compiled once for all projects, so that is not timed.
+  // Untimed warm-up: it compiles the agent, which all projects share.
   const empty = writeProject({ 'mix.exs': mixExs('empty') });
   await Promise.all(builds.map((build) => timedNetsplit(['race', '--call', ':ok'], empty, build.env, build.cli)));
 
@@ -43,7 +43,7 @@ export async function compareBuilds(
   for (let round = 0; round < rounds; round++) {
     for (const build of builds) rmSync(path.join(folderOf(build.env), 'lab/builds'), { recursive: true });
     for (const stage of stages) {
-      // Neither build always runs first.
+      // Alternate which build runs first.
       for (const build of builds.reverse()) {
         const run = await timedNetsplit(
           ['race', '--from-tests', '--format', 'json', ...flagsOf[stage], ...args],

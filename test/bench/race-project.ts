@@ -8,7 +8,10 @@ import { ectoDependency, ectoFiles, migration } from '../support/lab-database';
 
 export const table = 'CREATE TABLE items (id serial PRIMARY KEY, stock int)';
 
-/** The stand-in for Ecto has no schemas, so a transaction is the edit that `--fix` can build. Its finding is the first by path. */
+/**
+ * A planted bug that `--fix` repairs with a transaction, because the Ecto stub has no schemas for other fixes. Its path makes it the first
+ * finding.
+ */
 const halfDone = {
   'lib/batches.ex': `defmodule Batches do
   def move(id) do
@@ -83,7 +86,7 @@ export function committed(root: string): string {
   return root;
 }
 
-/** The copy has its `deps` and `_build`, and a repository of its own. */
+/** Copies a project, including `deps` and `_build`, into a new Git repository. */
 export function copyProject(directory: string, copy: string): void {
   rmSync(copy, { recursive: true, force: true });
   // These manifests have absolute paths, through which Mix would delete the original's modules.
@@ -92,7 +95,7 @@ export function copyProject(directory: string, copy: string): void {
   committed(copy);
 }
 
-/** Of the modules that write, the one of median size. */
+/** Returns the path of the median-sized module among those that write to the database. */
 function usualContext(root: string): string {
   const files = git(root, 'ls-files', '--', 'lib/*.ex', 'apps/*/lib/*.ex').split('\n').filter(Boolean);
   const contexts = files
@@ -107,7 +110,10 @@ function usualContext(root: string): string {
   return context.file;
 }
 
-/** Adds a statement without effect: to the body of the module, which changes all its functions, or to the function around `FILE:LINE`. */
+/**
+ * Simulates a code change by inserting a no-op statement. With `FILE:LINE` it goes into the enclosing function; otherwise into the module
+ * body, which marks all its functions as changed.
+ */
 export function change(root: string, named: string | undefined): string {
   const [file = '', line] = (named ?? usualContext(root)).split(':');
   const lines = git(root, 'show', `HEAD:${file}`).split('\n');

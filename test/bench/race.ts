@@ -1,10 +1,11 @@
-// npm run bench:race [-- [FLAG…] [PROJECT [TEST_FILE…]]]: `netsplit race --from-tests`, after a change to one context and whole, as ratios to `mix test`.
-//   After the whole run it proves the fix of one finding, the first of three errors that has one, and gives that time as a ratio to the whole run.
-//   --change FILE[:LINE]   the context, or its function around that line (default: the writing module of median size)
+// npm run bench:race [-- [FLAG…] [PROJECT [TEST_FILE…]]]
+// Times `netsplit race --from-tests` relative to `mix test`: with --changed-since after editing one context, and on the whole project.
+// Then it times the proof of one fix, relative to the whole run. It tries up to three errors to find one with a fix.
+//   --change FILE[:LINE]   the file to edit, or the function around LINE (default: the median-sized module that writes to the database)
 //   --compare CLI          instead, compare with another build, such as a release's dist/cli.js: a first run, a second one, and --fix
 //   --only changed|whole   one of the two runs
 //   --rounds N             report the median of N rounds (default: 3, and 1 with --compare)
-//   --reuse                go on in the last copy of PROJECT, whose builds are warm, without a first run
+//   --reuse                reuse the last copy of PROJECT and its builds, and skip the warm-up
 import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';
 import path from 'node:path';
@@ -18,7 +19,7 @@ import { change, committed, copyProject, generatedProject, table } from './race-
 import { timed, timedNetsplit } from './timed';
 
 const limits = { changed: 5, whole: 15, megabytes: 300, timePerScenario: 1.5, proof: 1 };
-/** Of the CPU time of the other build. */
+/** The maximum CPU time of each stage, as a multiple of the other build's. */
 const comparedLimits: Record<Stage, number> = { first: 1.15, again: 1.15, fix: 1.15 };
 const flags = { changed: ['--changed-since', 'HEAD'], whole: [] };
 
@@ -71,7 +72,7 @@ function limit(what: string, value: number, most: number): void {
   if (value > most) failures.push(`${what}: ${value.toFixed(2)}, over the limit of ${most}.`);
 }
 
-/** Prints a row for each part. Returns the time of a scenario in the whole run. */
+/** Prints a row for each kind of run. Returns the mean milliseconds per scenario in the whole run, or 0 if that run is skipped. */
 async function measure(name: string, cwd: string, files: readonly string[], env: Environment, isWarm: boolean, print: Print) {
   const changed = change(cwd, values.change);
   const race = async (...more: readonly string[]) => {
@@ -154,7 +155,7 @@ async function compare(other: string, cwd: string, files: readonly string[], env
   }
 }
 
-/** Works in a copy. It runs the project's own `mix test` there, with its aliases and on its test database. */
+/** Benchmarks a copy of the project. This runs the project's own `mix test`, with its aliases and on its test database. */
 async function measureProject(directory: string, testFiles: readonly string[], print: Print): Promise<void> {
   const name = path.basename(path.resolve(directory));
   const copy = path.resolve('out/bench/race', name);
@@ -163,7 +164,7 @@ async function measureProject(directory: string, testFiles: readonly string[], p
   await measure(name, copy, testFiles, process.env, values.reuse ?? false, print);
 }
 
-/** Two generated projects, one four times the size of the other, on a scratch PostgreSQL with Debian's driver. */
+/** Benchmarks two generated projects, one four times the size of the other, on a temporary PostgreSQL server with Debian's driver. */
 async function measureGenerated(print: Print): Promise<void> {
   const postgres = await startPostgres();
   try {

@@ -1,4 +1,4 @@
-// npm run bench -- PATH…: parse, facts and rules over the Elixir files below the paths (default: examples), in one run.
+// npm run bench -- PATH…: times parsing, fact extraction and the rules on the Elixir files under the paths (default: examples).
 import { basename } from 'node:path';
 import { createExtractor } from '../../core/elixir/extract';
 import { loadParser } from '../../core/elixir/parser';
@@ -12,13 +12,13 @@ import { elixirFilesAt } from '../support/elixir-files';
 
 interface Sample {
   readonly file: string;
-  /** Milliseconds. */
+  /** Time in milliseconds, as are `parse`, `facts` and `rules`. */
   readonly prefilter: number;
   readonly parse: number;
   readonly facts: number;
   readonly rules: number;
   readonly bytes: number;
-  /** The prefilter let it through. */
+  /** Whether the prefilter selected at least one enabled rule for the file. */
   readonly relevant: boolean;
 }
 
@@ -39,7 +39,7 @@ async function measure(folders: readonly string[]): Promise<readonly Sample[]> {
     tree.delete();
     const [facts, extracting] = timed(() => extract(file, text));
     const [, linting] = timed(() => lint(facts, { rules, candidates, context: { rpcWrappers: [] }, levelOf: level }));
-    // Extracting parses again: what it adds is the rest.
+    // `extract` parses the file again, so subtract the parse time.
     const lowering = Math.max(0, extracting - parsing);
     return {
       file,
@@ -59,7 +59,7 @@ function timed<T>(run: () => T): [T, number] {
   return [result, performance.now() - start];
 }
 
-/** The table that is printed. */
+/** Formats the samples as a table of timings. */
 function report(samples: readonly Sample[]): string {
   const relevant = samples.filter((s) => s.relevant);
   const megabytes = (of: readonly Sample[]): number => of.reduce((sum, s) => sum + s.bytes, 0) / 1e6;
@@ -99,6 +99,6 @@ function percent(share: number): string {
 
 const paths = process.argv.slice(2);
 const folders = paths.length > 0 ? paths : ['examples'];
-// The first pass warms the compiler up; what is printed is the second.
+// The first pass warms up the JIT compiler. Only the second is reported.
 await measure(folders.slice(0, 1));
 console.log(report(await measure(folders)));

@@ -1,4 +1,4 @@
-/** Runs a program for a benchmark of the lab. */
+/** Measures the time and memory of a program, for the lab benchmarks. */
 import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import path from 'node:path';
@@ -18,7 +18,10 @@ function memoryOfVms(table: string, ancestor: number | undefined): number {
   return rows.reduce((sum, [pid = '', , rss, name = '']) => sum + (below.has(pid) && name.includes('beam') ? Number(rss) / 1000 : 0), 0);
 }
 
-/** `cpuSeconds` leaves out the database server. `vmMegabytes` is the peak of all Erlang VMs together, sampled each second. */
+/**
+ * Runs and measures a program. `cpuSeconds` excludes the database server. `vmMegabytes` is the peak memory of all Erlang VMs together,
+ * sampled each second.
+ */
 export async function timed(program: string, args: readonly string[], cwd: string, env: Environment) {
   const start = performance.now();
   const child = spawn('/bin/sh', ['-c', reportsCpu, 'sh', program, ...args], { cwd, env, stdio: ['ignore', 'pipe', 'pipe'] });
@@ -34,7 +37,7 @@ export async function timed(program: string, args: readonly string[], cwd: strin
   return { seconds: (performance.now() - start) / 1000, cpuSeconds, vmMegabytes, status: child.exitCode, stdout, stderr };
 }
 
-/** The built command line, with its peak memory. */
+/** Runs and measures the built CLI. `megabytes` is the peak memory of the CLI process. */
 export async function timedNetsplit(args: readonly string[], cwd: string, env: Environment, build = 'dist/cli.js') {
   const cli = ['--import', `data:text/javascript,${encodeURIComponent(reportsMemory)}`, path.resolve(build)];
   const run = await timed(process.execPath, [...cli, ...args], cwd, env);

@@ -1,4 +1,5 @@
-// npm run bench:two-nodes -- PROJECT…: `netsplit drill --from-tests` beside `mix test`, with warm builds. It runs `mix test` in each project.
+// npm run bench:two-nodes -- PROJECT…
+// Compares the time of `netsplit drill --from-tests` and `mix test`, with warm builds. It runs `mix test` in each project's own directory.
 import assert from 'node:assert/strict';
 import path from 'node:path';
 import { timed, timedNetsplit } from './timed';

@@ -4,7 +4,7 @@ import path from 'node:path';
 import test from 'node:test';
 import { fixture, git, netsplit, read, write } from './netsplit';
 
-test('manifests above the Mix project are read from its folder, and a change to them ends the cached report', async (t) => {
+test('manifests above the Mix project are read, and changing them invalidates the cached report', async (t) => {
   const root = fixture(t, '../projects/monorepo');
   git(root, 'init');
   const findings = async (): Promise<readonly { rule: string }[]> =>
@@ -23,7 +23,7 @@ test('manifests above the Mix project are read from its folder, and a change to 
   assert.deepEqual(await findings(), []);
 });
 
-test('without `.git` they are read from a folder that looks like a repository, but not from a home directory', async (t) => {
+test('without `.git`, manifests are read from a parent folder that looks like a repository, but not from a home directory', async (t) => {
   const root = fixture(t, '../projects/monorepo');
   write(root, { 'deploy/deployment.yaml': read('test/fixtures/projects/monorepo-fixed', 'deploy/deployment.yaml') });
   rmSync(path.join(root, '.git'), { recursive: true, force: true });
@@ -34,7 +34,7 @@ test('without `.git` they are read from a folder that looks like a repository, b
   assert.doesNotMatch(await review(), /deployment\.yaml/);
 });
 
-test('a cookie is left alone once the repository has another Mix project', async (t) => {
+test('a hard-coded cookie gets no suggestion if the repository has a second Mix project', async (t) => {
   const root = fixture(t, '../projects/monorepo');
   git(root, 'init');
   write(root, { 'backend/rel/env.sh.eex': 'export RELEASE_COOKIE=pYSQXPnK7mk\n' });

@@ -13,7 +13,7 @@ classes:
   - { name: payments, kind: money }
 `;
 
-test('each class of format 1 is printed in every format, with the answers that were kept', async (t) => {
+test('decide prints every class of a version 1 answers file in each output format, with its kept answers', async (t) => {
   const cwd = directory(t, { 'a.yaml': shop });
   const printed = async (...args: string[]) => (await netsplit(['decide', '--answers', 'a.yaml', ...args], { cwd })).stdout;
   assert.match(await printed(), /^# Distributed design: Shop\n\n## Stock ledger\n[\s\S]*`cluster\.platform: fly`[\s\S]*\n## Payments\n/);
@@ -28,7 +28,7 @@ test('each class of format 1 is printed in every format, with the answers that w
   assert.match(stderr, /`--option` applies to one decision, and `a\.yaml` holds 2/);
 });
 
-test('a design is saved in one section that opens again, and each class gets its code', async (t) => {
+test('a multi-class design is saved as one section that can be reloaded, and code is written for each class', async (t) => {
   const cwd = directory(t, { 'a.yaml': shop, 'b.yaml': 'kind: cart\nname: carts\n' });
   const decide = (...args: string[]) => netsplit(['decide', '--answers', ...args], { cwd });
   assert.equal((await decide('a.yaml', '--write', '--code', 'made')).status, 0);
@@ -45,7 +45,7 @@ test('a design is saved in one section that opens again, and each class gets its
   assert.match((await decide('project-learnings.md#decision/x')).stderr, /no decision `decision\/x`/);
 });
 
-test('answers files as people save them', async (t) => {
+test('answers files may have CRLF, a BOM or UTF-16; ambiguous numbers and multiple documents are errors', async (t) => {
   const text = '---\nKind: Cart\noffline: yes\nruns: PostgreSQL, redis\ncount: 1,200\nnodes:\ngigabytes: 1.125\n---\n';
   const cwd = directory(t, {
     'plain.yaml': text,
@@ -73,7 +73,7 @@ test('answers files as people save them', async (t) => {
   assert.match((await decide('two.yaml')).stderr, /^two\.yaml:2:1: .*document/m);
 });
 
-test('classes that share a new file all get their part of it', async (t) => {
+test('several classes add their code to the same new file', async (t) => {
   const cwd = directory(t, {
     'a.yaml': 'cluster: { present: [none] }\nclasses: [{ kind: inventory }, { kind: configuration }, { kind: lock }]\n',
   });

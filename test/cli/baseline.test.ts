@@ -5,7 +5,7 @@ import { clean, directory, elapsed, netsplit, read, write } from './netsplit';
 
 const name = 'netsplit-baseline.json';
 
-/** A second function with a finding like the one that `elapsed` has. */
+/** `elapsedSource` plus a second function with the same kind of finding. */
 const twice = `${elapsed.replace(/end\n$/, '')}
   def again(work) do
     start = Time.utc_now()
@@ -15,7 +15,7 @@ const twice = `${elapsed.replace(/end\n$/, '')}
 end
 `;
 
-test('what a baseline knows is not reported, wherever it has moved', async (t) => {
+test('a finding in the baseline is not reported, even after its line moves', async (t) => {
   const cwd = directory(t, { 'lib/a.ex': elapsed, 'lib/b.ex': clean });
   const written = await netsplit(['check', '--write-baseline', name], { cwd });
   assert.deepEqual([written.status, written.stdout], [0, '']);
@@ -28,7 +28,7 @@ test('what a baseline knows is not reported, wherever it has moved', async (t) =
   assert.equal((await netsplit(['check', '--baseline', name], { cwd })).status, 0);
 });
 
-test('one more of the same is new', async (t) => {
+test('a second occurrence of a finding in the baseline is reported', async (t) => {
   const cwd = directory(t, { 'lib/a.ex': elapsed });
   await netsplit(['check', '--write-baseline', name], { cwd });
   write(cwd, { 'lib/a.ex': twice });
@@ -43,7 +43,7 @@ test('one more of the same is new', async (t) => {
   assert.match(stderr, /1 warning in 1 file \(1 in the baseline\)/);
 });
 
-test('a baseline holds wherever the command is run, and for every format', async (t) => {
+test('a baseline also applies from a subdirectory and to SARIF output', async (t) => {
   const cwd = directory(t, { 'lib/a.ex': elapsed });
   await netsplit(['check', '--write-baseline', name], { cwd });
   const inside = await netsplit(['check', '--baseline', `../${name}`], { cwd: path.join(cwd, 'lib') });
@@ -52,7 +52,7 @@ test('a baseline holds wherever the command is run, and for every format', async
   assert.deepEqual(JSON.parse(sarif.stdout).runs[0].results, []);
 });
 
-test('findings of the baseline that are gone are counted, those of files that were not linted are not', async (t) => {
+test('stale baseline entries are counted only for files that were linted', async (t) => {
   const cwd = directory(t, { 'a.ex': elapsed, 'b.ex': elapsed });
   await netsplit(['check', '--write-baseline', name], { cwd });
   write(cwd, { 'a.ex': clean });
@@ -61,7 +61,7 @@ test('findings of the baseline that are gone are counted, those of files that we
   assert.match(stderr, /1 finding in the baseline no longer found/);
 });
 
-test('suppressed findings are in no baseline', async (t) => {
+test('--write-baseline omits suppressed findings', async (t) => {
   const suppressed = elapsed.replace(
     '    Time.diff(Time.utc_now(), start)',
     '    # netsplit:disable-for-next-line clock-wall-elapsed -- why\n$&',
@@ -71,7 +71,7 @@ test('suppressed findings are in no baseline', async (t) => {
   assert.deepEqual(JSON.parse(read(cwd, name)), { version: 1, findings: [] });
 });
 
-test('a baseline that is none: status 2, nothing on stdout, and what to do', async (t) => {
+test('a missing or invalid baseline exits with 2, an empty stdout and an explanation', async (t) => {
   const cwd = directory(t, {
     'a.ex': elapsed,
     'broken.json': '{ "version": 1,',

@@ -1,4 +1,4 @@
-/** The bytecode that the first run of the command line caches, and the chunks that its bundles share. */
+/** Tests the V8 bytecode cache that the CLI writes on its first run, and the code chunks that its bundles share. */
 import assert from 'node:assert/strict';
 import { chmodSync, cpSync, existsSync, readdirSync, readFileSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
@@ -20,7 +20,7 @@ function installation(t: TestContext) {
   return { cwd, folder, run, entry: () => path.join(folder, readdirSync(folder)[0]!) };
 }
 
-// A run would hide it if V8 refused it: it would only be slower.
+// No other test would notice if V8 rejected the bytecode: runs would only be slower.
 test('V8 accepts the bytecode of both bundles on the second run', async () => {
   for (const command of ['check', 'rules']) {
     const run = () => asProcess([command, '--help'], { cwd: '.', env: { NODE_DEBUG: 'netsplit' } });
@@ -29,7 +29,7 @@ test('V8 accepts the bytecode of both bundles on the second run', async () => {
   }
 });
 
-test('another source of the same length, or other flags of V8, get bytecode of their own', async (t) => {
+test('bytecode is cached separately for a changed source of equal length, and for different V8 flags', async (t) => {
   const { cwd, run } = installation(t);
   const flags = { NODE_OPTIONS: '--max-old-space-size=999' };
   assert.equal(await run(), 'old, compiled');
@@ -87,7 +87,7 @@ test('the rules and the design engine are each in one bundle', () => {
   assert.deepEqual([holdersOf('across midnight'), holdersOf('@behaviour :ra_machine\n')], [['server.js'], ['client.js']]);
 });
 
-test('shared chunks load after a conversion to CRLF, and a damaged installation is named', async (t) => {
+test('shared chunks load after conversion to CRLF, and a damaged installation is reported', async (t) => {
   const cwd = directory(t, {});
   cpSync('dist', cwd, { recursive: true });
   const run = () => asProcess(['check', '--no-cache', '--help'], { cwd, bundle: path.join(cwd, 'cli.js') });

@@ -1,4 +1,4 @@
-/** The cache as a user meets it: it is never to be seen in a report. `test/unit/cache.test.ts` makes many more changes. */
+/** End-to-end tests that the cache never changes a report. `test/unit/cache.test.ts` covers many more kinds of change. */
 import assert from 'node:assert/strict';
 import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
@@ -8,21 +8,21 @@ import { chunkMarker } from '../../cli/src/process/shared-chunks';
 import { bare, clearing, clustered, endless, files, inTransaction } from '../support/cross-file';
 import { asProcess, bundle, clean, directory, elapsed, late, mix, netsplit, type Outcome, write } from './netsplit';
 
-/** A cache of its own: runs that use it, and the files in it. */
+/** Creates an empty cache, with helpers to run `check` on it and to inspect its files. */
 function cache(t: TestContext) {
   const home = directory(t, {});
   const folder = path.join(home, 'netsplit/check');
   return {
     folder,
     run: (cwd: string, ...args: readonly string[]) => asProcess(['check', ...args], { cwd, env: { XDG_CACHE_HOME: home } }),
-    /** Changes with every run that computed something. */
+    /** Returns the cache files with their modification times, which change after any cache miss. */
     state: () => readdirSync(folder).map((name) => [name, statSync(path.join(folder, name), { bigint: true }).mtimeNs]),
   };
 }
 
 const timeless = ({ stdout, ...rest }: Outcome) => ({ ...rest, stdout: stdout.replace(/"durationMs": \d+/, '') });
 
-test('whatever changes between two runs, the report is that of a run without the cache', async (t) => {
+test('after file and configuration changes, the cached report equals the uncached one', async (t) => {
   const { run, state } = cache(t);
   const contents: Readonly<Record<string, readonly (string | undefined)[]>> = {
     ...Object.fromEntries(Object.entries(files).map(([file, text]) => [file, [undefined, text]])),
@@ -57,7 +57,7 @@ test('whatever changes between two runs, the report is that of a run without the
   }
 });
 
-test('a cache that is broken, cut off or foreign is replaced', async (t) => {
+test('a corrupt or truncated cache file, or one from another project, is replaced', async (t) => {
   const { run, folder, state } = cache(t);
   const cwd = directory(t, { 'a.ex': elapsed });
   const right = await run(cwd);
@@ -78,7 +78,7 @@ test('a cache that is broken, cut off or foreign is replaced', async (t) => {
     assert.deepEqual(await run(cwd), right);
     assert.equal(readFileSync(file, 'latin1'), good);
   }
-  // A report that another folder had is none of this one.
+  // A cache file copied from another project must not be used.
   const other = directory(t, { 'a.ex': clean });
   await run(other);
   const [added = ''] = readdirSync(folder).filter((each) => each !== name);
@@ -87,7 +87,7 @@ test('a cache that is broken, cut off or foreign is replaced', async (t) => {
   assert.equal(state().length, 2);
 });
 
-test('what another build wrote is not used, and what earlier versions left is removed', async (t) => {
+test("another build's cache is ignored, and obsolete cache folders are removed", async (t) => {
   const home = directory(t, { 'netsplit/runs/a': '', 'netsplit/summaries/a': '' });
   const other = directory(t, {});
   cpSync(path.dirname(bundle), path.join(other, 'dist'), { recursive: true });
@@ -106,7 +106,7 @@ test('what another build wrote is not used, and what earlier versions left is re
   assert.deepEqual(readdirSync(path.join(home, 'netsplit')), ['check']);
 });
 
-test('runs at the same time, with other flags and texts, leave a cache that holds', async (t) => {
+test('concurrent runs with different flags and inputs leave a valid cache', async (t) => {
   const { run, folder } = cache(t);
   const cwd = directory(t, { 'mix.exs': mix, 'lib/prices.ex': clearing, 'lib/updates.ex': inTransaction });
   const env = { XDG_CACHE_HOME: path.join(folder, '../..') };
@@ -122,7 +122,7 @@ test('runs at the same time, with other flags and texts, leave a cache that hold
   assert.equal(readdirSync(folder).length, 1);
 });
 
-test('no more than the last projects are kept', async (t) => {
+test('the cache keeps at most 32 projects, and does not delete unrelated files', async (t) => {
   const { run, folder } = cache(t);
   const cwd = directory(t, { 'a.ex': clean });
   mkdirSync(folder, { recursive: true });
@@ -135,7 +135,7 @@ test('no more than the last projects are kept', async (t) => {
   assert.equal(readdirSync(folder).length, 33);
 });
 
-test('--no-cache and fixes leave the cache alone, and nothing lands in the project', async (t) => {
+test('--no-cache, --diff and --fix write no cache, and no cache file is written into the project', async (t) => {
   const { run, folder } = cache(t);
   const cwd = directory(t, { 'a.ex': elapsed });
   for (const flag of ['--no-cache', '--diff', '--fix']) assert.notEqual((await run(cwd, flag)).status, 2, flag);
@@ -145,7 +145,7 @@ test('--no-cache and fixes leave the cache alone, and nothing lands in the proje
   assert.deepEqual(readdirSync(cwd).sort(), ['.git', 'a.ex']);
 });
 
-test('a cache that cannot be written is no reason to fail', async (t) => {
+test('an unwritable cache does not affect the run', async (t) => {
   const cwd = directory(t, { 'a.ex': elapsed, file: '' });
   const env = { XDG_CACHE_HOME: path.join(cwd, 'file') };
   const first = await asProcess(['check'], { cwd, env });

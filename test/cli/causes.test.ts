@@ -1,4 +1,7 @@
-/** One cause is one finding. Its other places are related ones, and keep their edits, their comments and their entries in a baseline. */
+/**
+ * Findings with the same cause are merged into one with related locations. Each location keeps its own edits, suppression comment and
+ * baseline entry.
+ */
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { oneCause, zones } from '../support/one-cause';
@@ -18,7 +21,7 @@ async function reported(cwd: string, ...flags: string[]) {
   return { findings, summary, places, lines: places.map((all) => all.map(({ range }) => range.start.line)) };
 }
 
-test('the places of one cause are one finding, also from the cache, and each has its own edit', async (t) => {
+test('locations with one cause are merged into one finding, also when cached, and each has its own edit', async (t) => {
   const cwd = directory(t, oneCause);
   for (const _run of ['cold', 'cached']) {
     const { findings, summary, places, lines } = await reported(cwd);
@@ -32,7 +35,7 @@ test('the places of one cause are one finding, also from the cache, and each has
   assert.deepEqual([result.relatedLocations.length, more], [3, []]);
 });
 
-test('the edit of a related place is applied there, and the finding stays until the last place is fixed', async (t) => {
+test('--apply-suggestion edits a related location, and the finding remains until all locations are fixed', async (t) => {
   const cwd = directory(t, oneCause);
   const apply = async (line: number) => {
     assert.equal((await netsplit(['check', '--apply-suggestion', `lib/zones.ex:${line}`], { cwd })).status, 0);
@@ -44,7 +47,7 @@ test('the edit of a related place is applied there, and the finding stays until 
   assert.deepEqual(await apply(7), []);
 });
 
-test('a comment turns off its own place, and is not unused', async (t) => {
+test('a disable comment suppresses only its own location of a merged finding, and is not reported as unused', async (t) => {
   const disabled = (text: string, name: string) => text.replace(`:${name}},`, `$& # netsplit:disable-for-this-line ${rule} -- known`);
   const cwd = directory(t, { ...oneCause, 'lib/zones.ex': disabled(zones, 'south') });
   assert.deepEqual((await reported(cwd)).lines, [[7, 9]]);
@@ -53,7 +56,7 @@ test('a comment turns off its own place, and is not unused', async (t) => {
   assert.deepEqual([lines, summary.suppressed], [[[9]], 2]);
 });
 
-test('a baseline has an entry for each place, so a further place is new', async (t) => {
+test('a baseline records each location of a merged finding, so an added location is reported', async (t) => {
   const cwd = directory(t, oneCause);
   await netsplit(['check', '--write-baseline', 'known.json'], { cwd });
   assert.equal(JSON.parse(read(cwd, 'known.json')).findings.length, 3);
@@ -62,7 +65,7 @@ test('a baseline has an entry for each place, so a further place is new', async 
   assert.deepEqual((await reported(cwd, '--baseline', 'known.json')).lines, [[10]]);
 });
 
-test('children with global names each need their own edit, so each is a finding unless the node is alone', async (t) => {
+test('children with global names are separate findings, and are merged only in a single-node project', async (t) => {
   const named = zones.replace(/name: (:\w+)/g, 'name: {:global, $1}').replace(',\n      Ledger', '');
   const { findings } = await reported(directory(t, { ...oneCause, 'lib/zones.ex': named }));
   assert.deepEqual(

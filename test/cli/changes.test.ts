@@ -11,7 +11,7 @@ async function filesWithFindings(cwd: string, ...args: readonly string[]): Promi
   return [...new Set(stdout.split('\n').flatMap((line) => line.split(':')[0] || []))];
 }
 
-test('findings that are new since the branches parted, committed or not', async (t) => {
+test('--changed-since reports findings added since the merge base, committed or not', async (t) => {
   const cwd = repository(t, { 'lib/old.ex': elapsed, 'lib/committed.ex': clean, 'lib/dirty.ex': clean, 'lib/staged.ex': clean });
   git(cwd, 'checkout', '-q', '-b', 'feature');
   write(cwd, { 'lib/committed.ex': elapsed });
@@ -19,7 +19,7 @@ test('findings that are new since the branches parted, committed or not', async 
   write(cwd, { 'lib/staged.ex': elapsed });
   git(cwd, 'add', '.');
   write(cwd, { 'lib/dirty.ex': elapsed, 'lib/new.ex': elapsed });
-  // What happens on the other branch meanwhile is no change of this one.
+  // Later commits on main do not count as changes of this branch.
   git(cwd, 'stash', '-q', '-u');
   git(cwd, 'checkout', '-q', 'main');
   write(cwd, { 'lib/old.ex': `# Moved on.\n${elapsed}` });
@@ -38,7 +38,7 @@ test('findings that are new since the branches parted, committed or not', async 
   assert.deepEqual(await filesWithFindings(cwd), ['lib/committed.ex', 'lib/dirty.ex', 'lib/new.ex', 'lib/old.ex', 'lib/staged.ex']);
 });
 
-test('nothing changed: no findings, status 0, and it is said', async (t) => {
+test('--changed-since exits with 0 and a note if nothing changed', async (t) => {
   const cwd = repository(t, { 'a.ex': elapsed });
   const { status, stdout, stderr } = await netsplit(['check', '--changed-since', 'HEAD', '--format', 'json'], { cwd });
   assert.equal(status, 0);
@@ -46,28 +46,28 @@ test('nothing changed: no findings, status 0, and it is said', async (t) => {
   assert.match(stderr, /0 of 1 file changed since `HEAD`/);
 });
 
-test('a change in one file is to blame for what it does to others', async (t) => {
+test('--changed-since reports findings that a change causes in unchanged files', async (t) => {
   const cwd = repository(t, { ...files, 'lib/shop/names.ex': names.replace('name}}', '{name, node()}}}'), 'lib/late.ex': late });
   const blamed = (...args: readonly string[]) => filesWithFindings(cwd, '--changed-since', 'HEAD', ...args);
   assert.deepEqual(await blamed(), []);
-  // The name of a process is no longer that of its node, and elsewhere two nodes start it.
+  // The process name no longer includes the node, so the start in leader.ex now conflicts across nodes.
   write(cwd, { 'lib/shop/names.ex': names });
   assert.deepEqual(await blamed(), ['lib/shop/leader.ex']);
   assert.deepEqual(await blamed('--jobs', '2'), ['lib/shop/leader.ex']);
   assert.deepEqual(await blamed('lib/shop/names.ex'), []);
   write(cwd, { 'lib/shop/names.ex': names.replace('name}}', '{name, node()}}}') });
-  // Information becomes a warning with a file that is new, or with a configuration.
+  // A finding also counts as new if an added file or configuration raises its severity.
   write(cwd, { '.tool-versions': 'erlang 27.1\n' });
   assert.deepEqual(await blamed(), ['lib/late.ex']);
   rmSync(path.join(cwd, '.tool-versions'));
   write(cwd, { '.netsplit.json': '{ "rules": { "clock-wall-elapsed": "error" } }' });
   assert.deepEqual(await blamed(), ['lib/late.ex']);
-  // What is asked for on the command line has always held.
+  // Settings from the command line apply to the base commit too.
   assert.deepEqual(await blamed('--config', '.netsplit.json'), []);
   assert.deepEqual(await blamed('--rule', 'clock-wall-elapsed=error'), []);
 });
 
-test('a file that is gone was there, and a link leads where it did', async (t) => {
+test('--changed-since reads deleted files from the base commit, and follows symlinks', async (t) => {
   const cluster = clustered.replace('Shop.Application', 'Shop.Cluster');
   const cwd = repository(t, { ...files, 'lib/shop/cluster.ex': cluster, 'other/old.ex': elapsed, '.netsplit.json': '{' });
   symlinkSync('other', path.join(cwd, 'linked'));
@@ -79,7 +79,7 @@ test('a file that is gone was there, and a link leads where it did', async (t) =
   assert.deepEqual(await filesWithFindings(cwd, '--changed-since', 'HEAD'), ['config/prod.exs']);
 });
 
-test('one more of the same is new, also beside a baseline', async (t) => {
+test('--changed-since reports a second occurrence of an old finding, also with a baseline', async (t) => {
   const cwd = repository(t, { 'a.ex': elapsed });
   write(cwd, { 'a.ex': `${elapsed}\n${elapsed.replace('Elapsed', 'Again')}` });
   const lines = async (...args: readonly string[]) =>
@@ -91,7 +91,7 @@ test('one more of the same is new, also beside a baseline', async (t) => {
   assert.deepEqual(await lines('--baseline', 'known.json'), ['a.ex:13:5:', '']);
 });
 
-test('findings stay old when their file, function or project moves; a copy is new', async (t) => {
+test('--changed-since treats findings in a moved file, function or project as old, and those in a copy as new', async (t) => {
   const second = elapsed.replace('Elapsed', 'Second').replace('def run', 'def time');
   const cwd = repository(t, { 'app/mix.exs': mix, 'app/lib/old.ex': elapsed + second });
   const after = (texts: Record<string, string>, folder = 'app') => {
@@ -109,7 +109,7 @@ test('findings stay old when their file, function or project moves; a copy is ne
   assert.deepEqual(await after({ 'lib/other.ex': elapsed.replaceAll('start', 'begun') }), ['lib/other.ex']);
 });
 
-test('a submodule is compared with its former commit, and another repository with nothing', async (t) => {
+test('--changed-since compares a submodule with its base commit, and ignores a nested worktree', async (t) => {
   const inner = repository(t, { 'mix.exs': mix, 'lib/old.ex': elapsed });
   const cwd = repository(t, { 'mix.exs': mix, 'lib/own.ex': elapsed });
   const added = () => filesWithFindings(cwd, '--changed-since', 'HEAD');
@@ -134,27 +134,27 @@ test('a submodule is compared with its former commit, and another repository wit
   assert.match(stderr, /the submodule `libs\/moved` counts as unchanged.*git fetch origin 1{40}/);
 });
 
-test('a file outside a sparse checkout is not taken for a moved one', async (t) => {
+test('--changed-since does not mistake a file outside a sparse checkout for a moved one', async (t) => {
   const cwd = repository(t, { 'lib/a.ex': clean, 'other/old.ex': elapsed });
   git(cwd, 'sparse-checkout', 'set', 'lib');
   write(cwd, { 'lib/old.ex': elapsed });
   assert.deepEqual(await filesWithFindings(cwd, '--changed-since', 'HEAD'), ['lib/old.ex']);
 });
 
-test('a path in another letter case is in the repository', async (t) => {
+test('--changed-since accepts paths in a different case on a case-insensitive file system', async (t) => {
   const cwd = repository(t, { 'lib/old.ex': elapsed });
   if (!existsSync(path.join(cwd, 'LIB'))) return t.skip('this disk tells letter cases apart');
   assert.deepEqual(await filesWithFindings(cwd, '--changed-since', 'HEAD', path.join(cwd.toUpperCase(), 'LIB')), []);
 });
 
-test('--fix leaves files alone that have not changed', async (t) => {
+test('--changed-since --fix edits only changed files', async (t) => {
   const cwd = repository(t, { 'old.ex': elapsed, 'changed.ex': clean });
   write(cwd, { 'changed.ex': elapsed });
   assert.deepEqual(await filesWithFindings(cwd, '--changed-since', 'HEAD', '--fix'), []);
   assert.deepEqual([read(cwd, 'old.ex'), read(cwd, 'changed.ex')], [elapsed, elapsedFixed]);
 });
 
-test('nothing that the repository names is run', async (t) => {
+test("--changed-since runs no commands from the repository's Git configuration", async (t) => {
   const cwd = repository(t, { 'a.ex': clean, 'b.ex': clean, '.gitattributes': '* filter=own diff=own\n' });
   const run = (name: string) => `touch ${path.join(cwd, `ran-${name}`)}; cat`;
   for (const key of ['filter.own.clean', 'filter.own.smudge', 'diff.own.command', 'diff.own.textconv', 'diff.external', 'core.fsmonitor'])
@@ -168,7 +168,7 @@ test('nothing that the repository names is run', async (t) => {
   );
 });
 
-test('line ends that git gives files on Windows are no change', async (t) => {
+test('--changed-since ignores a conversion to CRLF', async (t) => {
   const cwd = repository(t, { 'a.ex': elapsed, 'b.ex': elapsed });
   write(cwd, { 'a.ex': elapsed.replaceAll('\n', '\r\n'), 'b.ex': `\r\n${elapsed}` });
   const { status, stdout, stderr } = await netsplit(['check', '--changed-since', 'HEAD'], { cwd });
@@ -176,7 +176,7 @@ test('line ends that git gives files on Windows are no change', async (t) => {
   assert.match(stderr, /1 of 2 files changed since `HEAD`/);
 });
 
-test('where git cannot tell: status 2, nothing on stdout, and what to do', async (t) => {
+test('--changed-since exits with 2 and an explanation if it cannot compare', async (t) => {
   const cwd = repository(t, { 'a.ex': elapsed });
   git(cwd, 'checkout', '-q', '--orphan', 'other');
   git(cwd, 'commit', '-q', '-m', 'Apart');
@@ -196,13 +196,13 @@ test('where git cannot tell: status 2, nothing on stdout, and what to do', async
   }
 });
 
-test('a repository that git refuses is reported in its words', async (t) => {
+test("--changed-since shows git's error for an unreadable repository", async (t) => {
   const cwd = repository(t, { 'a.ex': elapsed });
   write(cwd, { '.git/config': '[core' });
   assert.match((await netsplit(['check', '--changed-since', 'HEAD'], { cwd })).stderr, /git cannot read the repository: .*bad config line/);
 });
 
-test('broadcasts that the other version cannot read', async (t) => {
+test('--changed-since reports broadcasts that the old or the new version cannot handle during a deploy', async (t) => {
   const version = (tags: readonly string[], send = 'broadcast') => ({
     'mix.exs': 'defmodule Shop.MixProject do\n  use Mix.Project\n  def project, do: [app: :shop, deps: [{:libcluster, "~> 3.3"}]]\nend\n',
     'lib/stock.ex': `defmodule Stock do

@@ -20,7 +20,7 @@ test('the exit status is 0 without findings, 1 with findings', async (t) => {
   assert.equal(found.stderr, 'netsplit: 1 warning in 1 file.\n');
 });
 
-test('--fail-on says which severities make the status 1', async (t) => {
+test('--fail-on sets the lowest severity that exits with 1', async (t) => {
   const cwd = directory(t, { 'a.ex': elapsed });
   for (const [failOn, status] of [
     ['error', 0],
@@ -35,7 +35,7 @@ test('--fail-on says which severities make the status 1', async (t) => {
   }
 });
 
-test('--rule sets the level of a rule, over the configuration', async (t) => {
+test("--rule overrides a rule's configured level", async (t) => {
   const cwd = directory(t, { 'a.ex': elapsed, '.netsplit.json': '{ "rules": { "clock-wall-elapsed": "hint" } }' });
   const configured = await netsplit(['check'], { cwd });
   assert.equal(configured.status, 0);
@@ -50,7 +50,7 @@ test('--rule sets the level of a rule, over the configuration', async (t) => {
   assert.match(on.stdout, /info\[suppression-without-reason\]/);
 });
 
-test('wrong arguments: status 2, nothing on stdout, and a message that helps', async (t) => {
+test('invalid arguments exit with 2 and a specific error message', async (t) => {
   const cwd = directory(t, { 'a.ex': elapsed });
   const wrong: readonly (readonly [readonly string[], RegExp])[] = [
     [['check', 'nowhere.ex'], /`nowhere\.ex`: does not exist/],
@@ -91,7 +91,7 @@ test('wrong arguments: status 2, nothing on stdout, and a message that helps', a
   }
 });
 
-test('where there is no Elixir file the status is 2', async (t) => {
+test('check exits with 2 if there are no Elixir files', async (t) => {
   const cwd = directory(t, { 'README.md': '# None', 'lib/none.txt': '' });
   const outcome = await netsplit(['check'], { cwd });
   assert.deepEqual(outcome, { status: 2, stdout: '', stderr: 'netsplit: no Elixir files (.ex, .exs) in the working directory.\n' });
@@ -106,7 +106,7 @@ test('an empty file is linted like any other', async (t) => {
   assert.deepEqual(outcome, { status: 0, stdout: '', stderr: 'netsplit: No findings in 1 file.\n' });
 });
 
-test('large, binary and non-UTF-8 files are named and counted, the others are linted', async (t) => {
+test('large, binary and non-UTF-8 files are reported as skipped, and other files are linted', async (t) => {
   const cwd = directory(t, {
     'a.ex': elapsed,
     'binary.ex': Buffer.from([0x7f, 0x45, 0x4c, 0x46, 0, 1, 2]),
@@ -131,7 +131,7 @@ test('large, binary and non-UTF-8 files are named and counted, the others are li
   assert.match(alone.stderr, /no file could be linted/);
 });
 
-test('lines and columns are those an editor shows', async (t) => {
+test("lines and columns match an editor's with a BOM, CRLF, tabs and emoji", async (t) => {
   const last = (text: string) => text.replace('    Time.diff(Time.utc_now(), start)', '\t"🛒é"; Time.diff(Time.utc_now(), start)');
   const cwd = directory(t, {
     'bom.ex': `\uFEFF${elapsed}`,
@@ -148,14 +148,14 @@ test('lines and columns are those an editor shows', async (t) => {
   assert.deepEqual(places, ['bom.ex:5:5', 'bom_first.ex:1:34', 'crlf.ex:5:5', 'emoji.ex:5:9']);
 });
 
-test('a broken file is linted as far as it can be read', async (t) => {
+test('a file with a syntax error is linted as far as it parses', async (t) => {
   const cwd = directory(t, { 'a.ex': `${elapsed}\ndefmodule Half do\n  def (((\n` });
   const outcome = await netsplit(['check'], { cwd });
   assert.equal(outcome.status, 1);
   assert.ok(outcome.stdout.startsWith(place), outcome.stdout);
 });
 
-test('a directory that cannot be read is named, the rest is reported, and the status is 2', async (t) => {
+test('unreadable files and directories are reported with status 2, and the rest is still linted', async (t) => {
   const cwd = directory(t, { 'a.ex': elapsed, 'locked/b.ex': elapsed, 'closed.ex': elapsed });
   chmodSync(cwd, 0o755);
   chmodSync(path.join(cwd, 'locked'), 0);
@@ -171,7 +171,7 @@ test('a directory that cannot be read is named, the rest is reported, and the st
   assert.equal(named.stdout, '');
 });
 
-test('a file that is written to all the time is seen as it was at one moment, or not at all', async (t) => {
+test('a file under concurrent writes is either read consistently or reported as being written to', async (t) => {
   const cwd = directory(t, { 'a.ex': elapsed });
   const longer = `# A comment that makes the text longer.\n${elapsed}`;
   const writer = spawn(process.execPath, [
@@ -196,13 +196,13 @@ test('a file that is written to all the time is seen as it was at one moment, or
       );
     }
   } finally {
-    // Before the folder is taken away: the writer would put the file there again and again.
+    // Stop the writer before the directory is deleted, or it would keep recreating the file.
     writer.kill('SIGKILL');
     await once(writer, 'exit');
   }
 });
 
-test('standard input takes the place of a file, with its configuration and project', async (t) => {
+test("--stdin-filename lints standard input with that path's configuration and project", async (t) => {
   const cwd = directory(t, {
     'app/mix.exs': mix,
     'app/.tool-versions': 'erlang 27.1\n',
@@ -211,7 +211,7 @@ test('standard input takes the place of a file, with its configuration and proje
   });
   const inProject = await asProcess(['check', '--stdin-filename', 'app/lib/a.ex', '-'], { cwd, input: late });
   assert.equal(inProject.status, 1);
-  // From Erlang/OTP 26 the clock may be warped at any time.
+  // This is a warning because Erlang/OTP 26 and later enable time warps by default.
   assert.match(inProject.stdout, /^app\/lib\/a\.ex:5:5: warning\[clock-wall-elapsed\]/);
   const alone = await asProcess(['check', '--stdin-filename', 'new.ex', '-'], { cwd, input: `\uFEFF${late}` });
   assert.match(alone.stdout, /^new\.ex:5:5: info\[/);
@@ -221,7 +221,7 @@ test('standard input takes the place of a file, with its configuration and proje
   assert.match(binary.stderr, /new\.ex: not linted: binary/);
 });
 
-test('two runs write the same bytes', async (t) => {
+test('reports are deterministic and sorted by path', async (t) => {
   const files = Object.fromEntries(Array.from({ length: 30 }, (_, i) => [`lib/f${i}/${i % 3}.ex`, elapsed]));
   const cwd = directory(t, { ...files, 'mix.exs': mix });
   for (const format of ['pretty', 'concise', 'sarif', 'junit']) {
@@ -237,14 +237,14 @@ test('two runs write the same bytes', async (t) => {
   assert.deepEqual(paths, [...paths].sort());
 });
 
-test('--timings tells on stderr where the time went', async (t) => {
+test('--timings prints parse and rule times to stderr', async (t) => {
   const { stdout, stderr } = await netsplit(['check', '--timings', '--no-progress'], { cwd: directory(t, { 'a.ex': elapsed }) });
   assert.equal(stdout.trimEnd().split('\n').length, 1);
   assert.match(stderr, /\d ms {2}parse/);
   assert.match(stderr, /\d ms {2}clock-wall-elapsed/);
 });
 
-test('a reader that stops early is no failure', async (t) => {
+test('check does not crash if its stdout pipe is closed early', async (t) => {
   const files = Object.fromEntries(Array.from({ length: 400 }, (_, i) => [`f${i}.ex`, elapsed]));
   const child = start(['check', '--format', 'json'], { cwd: directory(t, files) });
   child.stdout?.once('data', () => child.stdout?.destroy());
@@ -255,7 +255,7 @@ test('a reader that stops early is no failure', async (t) => {
   assert.doesNotMatch(stderr, /EPIPE|internal error/);
 });
 
-test('directories are not files: a directory called like one is walked', async (t) => {
+test('a directory whose name ends in .ex is searched like any other', async (t) => {
   const cwd = directory(t, { 'odd.ex/a.ex': elapsed });
   mkdirSync(path.join(cwd, 'empty.ex'));
   assert.match((await netsplit(['check'], { cwd })).stdout, /^odd\.ex\/a\.ex:5:5/);

@@ -1,4 +1,4 @@
-/** Reports as GitHub and GitLab read them. */
+/** Tests the report formats that GitHub and GitLab read. */
 import assert from 'node:assert/strict';
 import { rmSync } from 'node:fs';
 import path from 'node:path';
@@ -11,7 +11,7 @@ const report = async (format: string, cwd: string, env = {}, ...flags: string[])
   (await netsplit(['check', '--format', format, ...flags], { cwd, env })).stdout;
 const sarif = async (cwd: string, env = {}, ...flags: string[]) => JSON.parse(await report('sarif', cwd, env, ...flags)).runs[0];
 
-test('paths count from the root of the repository, and fingerprints do not change with it', async (t) => {
+test('paths are relative to the repository root, and fingerprints do not depend on that root', async (t) => {
   const root = directory(t, { 'backend/lib/a.ex': elapsed });
   const cwd = path.join(root, 'backend');
   const [alone] = JSON.parse(await report('gitlab', directory(t, { 'lib/a.ex': elapsed })));
@@ -43,7 +43,7 @@ test('sarif: suppressed findings are omitted in GitHub Actions or by a flag, and
   assert.deepEqual((await sarif(cwd, { GITHUB_ACTIONS: 'true' }, '--sarif-suppressed', 'include')).results, results);
 });
 
-test('sarif: descriptions fit, braces are doubled, and results have a line hash', async (t) => {
+test('sarif: descriptions have at most 1024 characters, braces are escaped, and results have a line hash', async (t) => {
   const text = 'defmodule A do\n  def put(s) do\n    {:ok, r} = :ra.process_command(s, :x)\n    r\n  end\nend\n';
   const cwd = directory(t, { 'a.ex': text });
   const { tool, results } = await sarif(cwd);
@@ -54,7 +54,7 @@ test('sarif: descriptions fit, braces are doubled, and results have a line hash'
   assert.equal(results[0].partialFingerprints.primaryLocationLineHash, createLineHashes(text)(3));
 });
 
-test('the line hash is that of the upload action of GitHub', () => {
+test("line hashes match those of GitHub's SARIF upload action", () => {
   assert.equal(createLineHashes('')(1), 'c129715d7a2bc9a3:1');
   for (const text of [' a\nb\n  \t\tc\n d', ' a\r\nb\r\n  \t\tc\r\n d'])
     assert.deepEqual([1, 2, 3, 4].map(createLineHashes(text)), [

@@ -23,7 +23,7 @@ for (const eol of ['\n', '\r\n'])
     ['patch', '-p1'],
     ['git', 'apply'],
   ])
-    test(`${tool} takes what --code prints, and gives the same as --apply (${JSON.stringify(eol)})`, {
+    test(`${tool} applies the patch from --code with the same result as --apply (${JSON.stringify(eol)})`, {
       skip: !!spawnSync(tool, ['--version']).error,
     }, async (t) => {
       const files = Object.fromEntries(Object.entries(project).map(([file, text]) => [file, text.replaceAll('\n', eol)]));
@@ -75,7 +75,7 @@ test('nothing is written where the module or the table exists, with or without -
     }
 });
 
-test('in an application of an umbrella, the patch applies in the folder that is named', async (t) => {
+test('in an umbrella application, the patch applies in the folder that the message names', async (t) => {
   const cwd = directory(t, {
     'config/runtime.exs': 'import Config\n',
     'apps/shop/mix.exs': project['mix.exs'].replace('app: :shop,', 'app: :shop,\n config_path: "../../config/config.exs",'),
@@ -98,7 +98,7 @@ test('a byte order mark is kept, by --apply and by the patch', async (t) => {
   assert.match(readFileSync(path.join(applied, 'config/runtime.exs'), 'utf8'), /^\uFEFFimport Config\n[^\uFEFF]*config :ra,/);
 });
 
-test('a file in another encoding is refused for that reason, and only if it has to change', async (t) => {
+test('--apply rejects a non-UTF-8 file only if it has to edit it', async (t) => {
   const text = 'import Config\n# Größe\n';
   for (const [file, bytes, expected] of [
     ['config/runtime.exs', Buffer.from(text, 'latin1'), 2],

@@ -12,12 +12,12 @@ import { checksum } from '../../core/text/checksum';
 import { skill, skillPaths } from '../../design/assistant/method';
 import { asProcess, bundle, directory, elapsed, mix, needProcess, netsplit, outcomeOf, read, start, write } from './netsplit';
 
-test('--version tells the version of the package', async (t) => {
+test('--version prints the package version', async (t) => {
   const { version } = JSON.parse(readFileSync('package.json', 'utf8'));
   assert.deepEqual(await asProcess(['--version'], { cwd: directory(t, {}) }), { status: 0, stdout: `${version}\n`, stderr: '' });
 });
 
-test('each command that the tests call in their own process does the same as a process', async (t) => {
+test('commands behave the same in-process as in a child process', async (t) => {
   const files = { 'mix.exs': mix, 'lib/a.ex': elapsed, 'answers.json': '{ "kind": "lock" }' };
   const input = '** Connection attempt from node :"a@b" rejected. Invalid challenge reply. **\n';
   const lines = [
@@ -44,7 +44,7 @@ test('each command that the tests call in their own process does the same as a p
   }
 });
 
-test('help: of everything, and of every command', async (t) => {
+test('--help lists all commands, and each command has its own help', async (t) => {
   const cwd = directory(t, {});
   const all = await netsplit(['--help'], { cwd });
   assert.equal(all.status, 0);
@@ -91,7 +91,7 @@ test('help: of everything, and of every command', async (t) => {
   }
 });
 
-test('rules lists every rule, for people and as JSON', async (t) => {
+test('`rules` lists every rule, as text and as JSON', async (t) => {
   const cwd = directory(t, {});
   const text = await netsplit(['rules'], { cwd });
   assert.deepEqual(
@@ -111,7 +111,7 @@ test('rules lists every rule, for people and as JSON', async (t) => {
   assert.match((await netsplit(['rules', '--format', 'yaml'], { cwd })).stderr, /must be one of text, json/);
 });
 
-test('explain shows the page of a rule, and the nearest name for one that is not there', async (t) => {
+test("explain prints a rule's page, and suggests the closest id for an unknown rule", async (t) => {
   const cwd = directory(t, {});
   for (const rule of [rules[0]!, rules.at(-1)!]) {
     assert.deepEqual(await netsplit(['explain', rule.id], { cwd }), { status: 0, stdout: explain(rule), stderr: '' });
@@ -126,7 +126,7 @@ test('explain shows the page of a rule, and the nearest name for one that is not
   assert.equal(stripVTControlCharacters(coloured.stdout), explain(rules[0]!));
 });
 
-test('init writes a configuration that is valid, changes nothing, and is never overwritten', async (t) => {
+test('init writes a valid configuration that changes no findings, and never overwrites one', async (t) => {
   const cwd = directory(t, { 'a.ex': elapsed });
   const before = await netsplit(['check'], { cwd });
   assert.equal((await netsplit(['init'], { cwd })).status, 0);
@@ -134,7 +134,7 @@ test('init writes a configuration that is valid, changes nothing, and is never o
   assert.deepEqual(parseConfiguration(text, rules).errors, []);
   for (const rule of rules) assert.ok(text.includes(`// "${rule.id}": `), rule.id);
   assert.deepEqual(await netsplit(['check'], { cwd }), before);
-  // Every line that is a comment can be taken as it is.
+  // Every commented-out setting is valid when uncommented.
   const uncommented = text.replace(/^( +)\/\/ (?=["{])/gm, '$1');
   assert.deepEqual(parseConfiguration(uncommented, rules).errors, []);
   assert.equal(parseConfiguration(uncommented, rules).configuration.rules.size, rules.length);
@@ -144,7 +144,7 @@ test('init writes a configuration that is valid, changes nothing, and is never o
   assert.equal(read(cwd, '.netsplit.json'), text);
 });
 
-test('init --assistant tells assistants of the tools, and changes nothing else of what they read', async (t) => {
+test('init --assistant describes the tools in AGENTS.md, and preserves existing instructions', async (t) => {
   const own = '# Shop\r\n\r\nRun `mix test`.\r\n';
   const cwd = directory(t, { 'CLAUDE.md': own });
   assert.equal((await netsplit(['init', '--assistant'], { cwd })).status, 0);
@@ -188,7 +188,7 @@ test('init --assistant keeps edited text, and says so', async (t) => {
   }
 });
 
-test('init --assistant writes through no link that leads out of the project', async (t) => {
+test('init --assistant does not write through a symlink that leaves the project', async (t) => {
   const elsewhere = directory(t, { 'AGENTS.md': 'Ours.\n' });
   const cwd = directory(t, {});
   symlinkSync(path.join(elsewhere, 'AGENTS.md'), path.join(cwd, 'AGENTS.md'));

@@ -12,7 +12,7 @@ async function levels(cwd: string, ...args: readonly string[]): Promise<Readonly
   return Object.fromEntries(findings.map(({ path, severity }) => [path, severity]));
 }
 
-test('the nearest configuration above each file holds, up to the root of the repository', async (t) => {
+test('each file uses the nearest configuration above it, up to the repository root', async (t) => {
   const level = (value: string) => JSON.stringify({ rules: { 'clock-wall-elapsed': value } });
   const cwd = directory(t, {
     '.netsplit.json': level('error'),
@@ -53,14 +53,14 @@ test('globs are relative to the configuration', async (t) => {
   assert.deepEqual(await levels(cwd), Object.fromEntries(Object.entries(expected).map(([file, level]) => [`app/${file}`, level])));
 });
 
-test('the strict profile is asked for in the configuration or on the command line', async (t) => {
+test('the strict profile is enabled by the configuration or by --strict', async (t) => {
   const unexplained = `# netsplit:disable-for-this-file clock-wall-elapsed\n${elapsed}`;
   const cwd = directory(t, { 'app/a.ex': unexplained, 'strict/.netsplit.json': '{ "profile": "strict" }', 'strict/a.ex': unexplained });
   assert.deepEqual(Object.keys(await levels(cwd)), ['strict/a.ex']);
   assert.deepEqual(Object.keys(await levels(cwd, '--strict')), ['app/a.ex', 'strict/a.ex']);
 });
 
-test('a wrong configuration: status 2, every place, and what was expected', async (t) => {
+test('an invalid configuration exits with 2, and lists each error with its position', async (t) => {
   const cwd = directory(t, {
     'lib/a.ex': elapsed,
     'lib/.netsplit.json': '{\n  "rules": {\n    "clock-wall-elapse": "off",\n    "clock-wall-elapsed": "loud"\n  },\n  "ecxlude": []\n}\n',
@@ -78,14 +78,14 @@ test('a wrong configuration: status 2, every place, and what was expected', asyn
   assert.match(broken.stderr, /^broken\/\.netsplit\.json:1:\d+: /m);
 });
 
-test('a configuration that is given does not replace one that is wrong silently', async (t) => {
+test('--config bypasses an invalid .netsplit.json, and must name a file', async (t) => {
   const cwd = directory(t, { 'a.ex': elapsed, '.netsplit.json': '{ "rules": 1 }', 'good.json': '{}' });
   assert.equal((await netsplit(['check'], { cwd })).status, 2);
   assert.equal((await netsplit(['check', '--config', 'good.json'], { cwd })).status, 1);
   assert.equal((await netsplit(['check', '--config', '.'], { cwd })).status, 2);
 });
 
-test('tests and scripts of a project are left to rules of severity error, wherever the project stands', async (t) => {
+test("warnings are omitted in a project's test files, but not in a project that lives under a `test` folder", async (t) => {
   const cwd = directory(t, { 'test/app/mix.exs': mix, 'test/app/lib/a.ex': elapsed, 'test/app/test/a_test.exs': elapsed });
   assert.deepEqual(await levels(cwd), { 'test/app/lib/a.ex': 'warning' });
 });

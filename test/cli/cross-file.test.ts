@@ -11,7 +11,7 @@ async function check(cwd: string, ...args: readonly string[]): Promise<readonly 
   return findings.map(({ path, rule }) => [path, rule]);
 }
 
-test('a child started in one file, defined in another and named in a third; a topology that no supervisor starts', async (t) => {
+test('cross-file analysis finds a singleton started on every node, and a topology that no supervisor starts', async (t) => {
   const cwd = directory(t, files);
   assert.deepEqual(await check(cwd), found);
   assert.deepEqual(await check(cwd, 'lib/shop/leader.ex'), found.slice(1));
@@ -28,7 +28,7 @@ test('a child started in one file, defined in another and named in a third; a to
   assert.deepEqual(await check(cwd), found.slice(0, 1));
 });
 
-test('callers of a wrapper for remote calls are left alone, known by what it does or by its name', async (t) => {
+test('callers of an RPC wrapper are not reported, whether it is detected or listed in `rpcWrappers`', async (t) => {
   const cwd = directory(t, { ...files, 'lib/shop/application.ex': clustered, 'lib/shop/names.ex': names.replace('name}}', 'node()}}') });
   assert.deepEqual(await check(cwd), []);
   write(cwd, { 'lib/shop/stock.ex': bare });
@@ -42,7 +42,7 @@ test('callers of a wrapper for remote calls are left alone, known by what it doe
   assert.deepEqual(await check(cwd), []);
 });
 
-test('--why tells what settled a finding, or the silence of a rule', async (t) => {
+test('--why explains why a rule did or did not report a line', async (t) => {
   const cache = `defmodule Shop.PlanCache do
   def fetch(id), do: Cachex.fetch(:plans, id, fn id -> {:commit, Shop.Repo.get(Shop.Plan, id)} end)
 
@@ -116,7 +116,7 @@ test('--why tells on which nodes a line runs', async (t) => {
   ]);
 });
 
-test('a configuration that is checked alone, as before a commit, has the findings that it has with its project', async (t) => {
+test('a config file has the same findings when checked alone as with the whole project', async (t) => {
   const cwd = directory(t, {
     'mix.exs': 'defmodule Shop.MixProject do\n  use Mix.Project\n  def project, do: [app: :shop, deps: [{:oban, "~> 2.19"}]]\nend\n',
     'config/config.exs': 'import Config\nconfig :shop, Oban, queues: [mail: 1], plugins: [Oban.Plugins.Pruner]\n',
@@ -153,12 +153,12 @@ end
   assert.match(await why(), /^ets-read-modify-write \(warning\)/);
 });
 
-test('`--why` says when it sees no project around the file', async (t) => {
+test('--why notes when a file is checked without a project', async (t) => {
   const { stderr } = await netsplit(['check', '--why', 'a.ex:1'], { cwd: directory(t, { 'a.ex': 'Node.list()' }) });
   assert.match(stderr, /checked in isolation/);
 });
 
-test('the file of a library says which argument reaches other nodes, which start may be repeated, and whose children are single', async (t) => {
+test('the Pogo library model identifies remote pids and cluster-wide singleton children', async (t) => {
   const cwd = directory(t, {
     'mix.exs': 'defmodule Shop.MixProject do\n  use Mix.Project\n  def project, do: [app: :shop, deps: [{:pogo, "~> 0.3"}]]\nend\n',
     'lib/rooms.ex': `defmodule Rooms do
@@ -174,7 +174,7 @@ end`,
   assert.match((await netsplit(['check', '--why', 'lib/leader.ex:3'], { cwd })).stdout, /one node of the cluster starts it/);
 });
 
-test('children are found in an attribute that each environment sets for itself', async (t) => {
+test('supervisor children are found in a module attribute that depends on Mix.env()', async (t) => {
   const cwd = directory(t, {
     'mix.exs': 'defmodule Shop.MixProject do\n  use Mix.Project\n  def project, do: [app: :shop]\nend\n',
     'lib/application.ex': `defmodule Shop.Application do

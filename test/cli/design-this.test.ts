@@ -1,4 +1,4 @@
-/** The `netsplit decide` command that `check` prints for a finding runs as it is printed. */
+/** Tests that the `netsplit decide` command printed with a finding works when pasted into a shell. */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import path from 'node:path';
@@ -16,7 +16,7 @@ async function printedIn(cwd: string): Promise<readonly (readonly string[])[]> {
   );
 }
 
-test('it decides with what the application runs, and writes code beside the module', async (t) => {
+test("the printed command uses the application's dependencies, and writes code next to the module", async (t) => {
   const cwd = directory(t, umbrella);
   const [command = [], ...others] = await printedIn(cwd);
   assert.deepEqual([command.join(' '), others], ['decide --kind leader --name Shop.Leader --project apps/shop', []]);
@@ -31,7 +31,7 @@ test('it decides with what the application runs, and writes code beside the modu
   assert.match(read(cwd, 'apps/shop/lib/shop/leader_v2.ex'), /^defmodule Shop\.LeaderV2 do/);
 });
 
-test('JSON has it with its parts, also from the cache and from another directory', async (t) => {
+test('JSON findings include the decide command and its arguments, relative to the working directory', async (t) => {
   const root = directory(t, umbrella);
   const designsIn = async (cwd: string) =>
     JSON.parse((await netsplit(['check', '--format', 'json'], { cwd })).stdout).findings.map(({ design }: { design?: object }) => design);
@@ -43,7 +43,7 @@ test('JSON has it with its parts, also from the cache and from another directory
   assert.deepEqual(await designsIn(path.join(root, 'apps/shop')), [design, undefined]);
 });
 
-test('the names of a module and a folder stay text', async (t) => {
+test('the printed command shell-quotes module and folder names', async (t) => {
   const [name, folder] = [`it's $(echo run) \`echo run\`; *`, '-my $shop'];
   const cwd = directory(t, { [`${folder}/mix.exs`]: umbrella['apps/shop/mix.exs'], [`${folder}/lib/a.ex`]: electionIn(`:"${name}"`) });
   const [command = []] = await printedIn(cwd);
@@ -51,12 +51,12 @@ test('the names of a module and a folder stay text', async (t) => {
   assert.deepEqual([situation.name, situation.app], [`:${name}`, 'shop']);
 });
 
-test('a name that the wizard would refuse is left out', async (t) => {
+test('the printed command omits a name that is too long for the wizard', async (t) => {
   const cwd = directory(t, { ...umbrella, [electionFile]: electionIn(`Shop.L${'o'.repeat(100)}ng`) });
   assert.deepEqual(await printedIn(cwd), [['decide', '--kind', 'leader', '--project', 'apps/shop']]);
 });
 
-test('generated code gets the name of the module and of its role', async (t) => {
+test('the generated module is named after the original module and the use case', async (t) => {
   const cwd = directory(t, umbrella);
   for (const [kind, name, module] of [
     ['lock', 'Shop.Billing', 'Shop.BillingLock'],

@@ -18,13 +18,13 @@ import { nobody } from './unprivileged';
 const inventory = path.resolve('examples/answers/inventory.yaml');
 const cart = path.resolve('examples/answers/shopping-cart.yaml');
 
-/** Files below a directory, without its repository. */
+/** Lists a directory's entries, except `.git`. */
 const filesIn = (root: string) => readdirSync(root).filter((name) => name !== '.git');
 
 const scoreOf = ({ recommended, others }: Decision, option: string) =>
   [...(recommended ? [recommended] : []), ...others].find((one) => one.option === option)!.score;
 
-test('a cart without a database is a CRDT; seats without one are a Raft group of which three in five decide', async (t) => {
+test('without a database, decide recommends a CRDT for a cart, and Raft with a 3-of-5 quorum for seats', async (t) => {
   const cwd = directory(t, {});
   const decided = async (file: string): Promise<Decision> =>
     JSON.parse((await netsplit(['decide', '--answers', file, '--format', 'json'], { cwd })).stdout);
@@ -36,7 +36,7 @@ test('a cart without a database is a CRDT; seats without one are a Raft group of
   assert.match(JSON.stringify(seats.recommended), /3 of 5|three of five/);
 });
 
-test('one word is enough: the answer is one screen, and the question that may change it is named beside it', async (t) => {
+test('--kind alone prints a plain-text summary, and names a question that could change the recommendation', async (t) => {
   const cwd = directory(t, {});
   const { status, stdout, stderr } = await netsplit(['decide', '--kind', 'inventory'], { cwd });
   assert.equal(status, 0);
@@ -51,7 +51,7 @@ test('one word is enough: the answer is one screen, and the question that may ch
   assert.deepEqual(filesIn(cwd), []);
 });
 
-test('the terminal shows every warning that the document has', async (t) => {
+test('text and Markdown output both include all warnings', async (t) => {
   const cwd = directory(t, {});
   const as = async (format: string) => (await netsplit(['decide', '--kind', 'leader', '--format', format], { cwd })).stdout;
   const { recommended, assumed }: Decision = JSON.parse(await as('json'));
@@ -63,20 +63,20 @@ test('the terminal shows every warning that the document has', async (t) => {
   }
 });
 
-test('however much an answers file says, the question that may still change the answer is named', async (t) => {
+test('decide names a relevant open question even for a detailed answers file', async (t) => {
   const answers = 'kind: entity\nsurvives: false\ntwice: damage\nruns: [etcd]\ndisks: true\nnodes: 300\n';
   const cwd = directory(t, { 'a.yaml': answers });
   const { stderr } = await netsplit(['decide', '--answers', 'a.yaml'], { cwd });
   assert.match(stderr, /^netsplit: the recommendation may change if you answer `count`: /);
 });
 
-test('an answer that changes nothing is named', async (t) => {
+test('decide reports an answer that has no effect', async (t) => {
   const cwd = directory(t, { 'a.yaml': 'kind: lock\npurge: true\ntwice: damage\n' });
   const { stderr } = await netsplit(['decide', '--answers', 'a.yaml'], { cwd });
   assert.deepEqual(stderr.match(/`\w+`(?= has no effect)/g), ['`purge`']);
 });
 
-test('what mix.exs lists need not be said', async (t) => {
+test('decide infers the application name and the database from mix.exs', async (t) => {
   const deps = '[{:postgrex, "~> 0.19"}, {:oban, "~> 2.18"}]';
   const mix = `defmodule Shop.MixProject do\n  def project do\n    [\n      app: :shop,\n      deps: deps()\n    ]\n  end\n  defp deps do\n    ${deps}\n  end\nend\n`;
   const cwd = directory(t, { 'mix.exs': mix });
@@ -86,7 +86,7 @@ test('what mix.exs lists need not be said', async (t) => {
   assert.equal(recommended?.option, 'oban');
 });
 
-test('a project without a database driver is not told to use its Postgres', async (t) => {
+test('decide does not assume Postgres in a project without a database driver', async (t) => {
   const mix = 'defmodule Shop.MixProject do\n  def project, do: [app: :shop, deps: deps()]\n  defp deps, do: [{:jason, "~> 1.4"}]\nend\n';
   const { stdout } = await netsplit(['decide', '--kind', 'inventory', '--format', 'json'], { cwd: directory(t, { 'mix.exs': mix }) });
   const { recommended, others }: Decision = JSON.parse(stdout);
@@ -94,7 +94,7 @@ test('a project without a database driver is not told to use its Postgres', asyn
   assert.match(others.find(({ option }) => option === 'postgres')?.why ?? '', /would have to run a SQL database/);
 });
 
-test('a decision record has the parts of MADR, and all that the document says', async (t) => {
+test('--format madr has the MADR sections and all the content of the Markdown output', async (t) => {
   const cwd = directory(t, {});
   const as = async (format: string) => (await netsplit(['decide', '--answers', inventory, '--format', format], { cwd })).stdout;
   const record = await as('madr');
@@ -130,7 +130,7 @@ test('--option evaluates another option, writes its code, and is kept with the s
   assert.match(await refusal('--answers', 'kindless.yaml', '--kind', 'cart'), /`option: oban`: expected an option for cart/);
 });
 
-test('wrong answers are named at their places, with what was expected', async (t) => {
+test('invalid answers are reported with their position and the expected value', async (t) => {
   const cwd = directory(t, {
     'a.yaml': 'kind: invntory\nnodes: many\nruns: [postgres, oracle]\nofline: true\nname: ""\n',
     'b.json': '{\n  "kind": "cart",\n  "offline": "maybe"\n}',
@@ -172,7 +172,7 @@ test('wrong answers are named at their places, with what was expected', async (t
   );
 });
 
-test('--write keeps everything that is not its own, and replaces its own', async (t) => {
+test('--write updates its own section, and preserves other text and manual edits', async (t) => {
   const mine = '# What we learned\r\n\r\nKept  \r\n';
   const cwd = directory(t, { 'docs/a.md': mine, 'a.yaml': readFileSync(inventory) });
   chmodSync(path.join(cwd, 'docs/a.md'), 0o640);
@@ -205,7 +205,7 @@ test('--write keeps everything that is not its own, and replaces its own', async
   assert.deepEqual(filesIn(path.join(cwd, 'docs')), ['a.md']);
 });
 
-test('--write alone takes the knowledge base that is there, else project-learnings.md', async (t) => {
+test('--write without a path uses the existing knowledge base, or creates project-learnings.md', async (t) => {
   const cwd = directory(t, {});
   const first = await netsplit(['decide', '--write', '--answers', inventory], { cwd });
   assert.deepEqual(
@@ -219,7 +219,7 @@ test('--write alone takes the knowledge base that is there, else project-learnin
   assert.doesNotMatch(read(cwd, 'project-learnings.md'), /Shopping cart/);
 });
 
-test('what cannot be written stays as it is', async (t) => {
+test('--write rejects unusable targets without changing them, and follows a valid symlink', async (t) => {
   const bytes = Buffer.from([0xff, 0xfe, 0x00]);
   const cwd = directory(t, { 'lib/a.ex': elapsed, 'binary.md': bytes, 'link/target.md': '# Linked\n' });
   const failure = async (file: string) => {
@@ -242,7 +242,7 @@ test('what cannot be written stays as it is', async (t) => {
   assert.deepEqual(filesIn(cwd), ['binary.md', 'dangling.md', 'folder.md', 'lib', 'link', 'link.md']);
 });
 
-test('a read-only knowledge base stays as it is, and nothing is left beside it', { skip: process.platform === 'win32' }, async (t) => {
+test('--write fails on a read-only knowledge base, and leaves no temporary file', { skip: process.platform === 'win32' }, async (t) => {
   const cwd = directory(t, { 'project-learnings.md': '# Ours\n', 'answers.yaml': readFileSync(inventory) });
   chmodSync(cwd, 0o777);
   chmodSync(path.join(cwd, 'project-learnings.md'), 0o444);
@@ -259,7 +259,7 @@ test('a read-only knowledge base stays as it is, and nothing is left beside it',
   assert.deepEqual(filesIn(cwd).sort(), ['answers.yaml', 'project-learnings.md']);
 });
 
-test('a file that somebody else has changed meanwhile is not replaced, and nothing is left beside it', (t) => {
+test('writeFile does not overwrite a concurrently modified file, and leaves no temporary file', (t) => {
   const cwd = directory(t, { 'project-learnings.md': '# Theirs\n' });
   const file = path.join(cwd, 'project-learnings.md');
   assert.equal(writeFile(file, '# Ours\nMore\n', Buffer.from('# Ours\n'), cwd), false);
@@ -268,7 +268,7 @@ test('a file that somebody else has changed meanwhile is not replaced, and nothi
   assert.deepEqual(filesIn(cwd), ['project-learnings.md']);
 });
 
-test('--code creates what is missing, leaves what exists and shows how it would change', async (t) => {
+test('--code creates missing files, and prints a diff for existing ones without changing them', async (t) => {
   const cwd = directory(t, {});
   const run = () => netsplit(['decide', '--kind', 'inventory', '--write', '--code', 'shop'], { cwd });
   const first = await run();
@@ -276,7 +276,7 @@ test('--code creates what is missing, leaves what exists and shows how it would 
   const written = [...first.stderr.matchAll(/^(shop\/\S+): /gm)].map(([, file]) => file!);
   assert.ok(written.length > 0, first.stderr);
   assert.match(first.stderr, /add to `deps` in mix\.exs:\n\{:\w+, ".*"\}/);
-  // Its own findings are none: what it writes passes what it reads.
+  // The generated code must pass `netsplit check`.
   assert.equal((await netsplit(['check', 'shop'], { cwd })).status, 0);
   const [file = ''] = written;
   write(cwd, { [file]: elapsed });
@@ -289,7 +289,7 @@ test('--code creates what is missing, leaves what exists and shows how it would 
 
 const hasTerminal = process.platform === 'linux' && spawnSync('script', ['--version']).status === 0;
 
-/** Runs `netsplit ARGS` in a terminal of its own; each line is typed when its prompt has appeared, and `before` is told of it first. */
+/** Runs `netsplit ARGS` in a pseudo-terminal, and types one of `lines` at each prompt. `before` is called before each line is typed. */
 async function inTerminal(
   args: readonly string[],
   cwd: string,
@@ -303,7 +303,7 @@ async function inTerminal(
   let seen = '';
   child.stdout.on('data', (chunk: Buffer) => {
     seen += chunk.toString();
-    // The prompt of readline ends by putting the cursor behind itself.
+    // Count prompts by the escape sequence with which readline moves the cursor past the prompt.
     while (typed < lines.length && seen.split('\u001b[3G').length - 1 > typed) {
       const line = lines[typed++] ?? '';
       before(line);
@@ -314,7 +314,7 @@ async function inTerminal(
   return { status, seen: stripVTControlCharacters(seen) };
 }
 
-test('asked in a terminal: the answer at once, a few more questions, and the report alone on standard output', {
+test('interactive decide shows a recommendation, asks up to five more questions, and writes only the report to stdout', {
   skip: !hasTerminal,
 }, async (t) => {
   const cwd = directory(t, {});
@@ -334,7 +334,9 @@ test('asked in a terminal: the answer at once, a few more questions, and the rep
   assert.deepEqual(Object.values(further), Array(count).fill('unknown'));
 });
 
-test('words list only their matches, and the last command writes the code for the replies', { skip: !hasTerminal }, async (t) => {
+test('interactive decide filters use cases by keywords, and ends with a command that generates the code', {
+  skip: !hasTerminal,
+}, async (t) => {
   const cwd = directory(t, { 'mix.exs': mix });
   const { seen } = await inTerminal(
     ['decide'],
@@ -351,7 +353,7 @@ test('words list only their matches, and the last command writes the code for th
   assert.match(stderr, /wrote [1-9]/);
 });
 
-test('stopped in a terminal: status 2, and nothing is written', { skip: !hasTerminal }, async (t) => {
+test('Ctrl-C or Ctrl-D in interactive decide exits with 2 and writes nothing', { skip: !hasTerminal }, async (t) => {
   for (const stop of ['\u0003', '\u0004']) {
     const cwd = directory(t, {});
     const { status, seen } = await inTerminal(['decide', '--write'], cwd, ['1\r', stop]);
@@ -362,7 +364,7 @@ test('stopped in a terminal: status 2, and nothing is written', { skip: !hasTerm
   }
 });
 
-test('what somebody else writes into the knowledge base while the questions are asked is kept', { skip: !hasTerminal }, async (t) => {
+test('interactive decide preserves changes made to the knowledge base during the questions', { skip: !hasTerminal }, async (t) => {
   const cwd = directory(t, { 'project-learnings.md': '# Ours\n' });
   const theirs = '# Ours\n\nWritten while you were thinking.\n';
   const { status } = await inTerminal(['decide', '--write'], cwd, ['cart\r', ...Array<string>(6).fill('\r')], (line) => {
@@ -374,7 +376,7 @@ test('what somebody else writes into the knowledge base while the questions are 
   assert.equal(storedAnswers(text).length, 1);
 });
 
-test('what could not be written is told before anything is asked', { skip: !hasTerminal }, async (t) => {
+test('interactive decide rejects an invalid --write path before the first question', { skip: !hasTerminal }, async (t) => {
   const cwd = directory(t, {});
   const { status, seen } = await inTerminal(['decide', '--write', 'a.txt'], cwd, []);
   assert.equal(status, 2);
@@ -382,7 +384,7 @@ test('what could not be written is told before anything is asked', { skip: !hasT
   assert.doesNotMatch(seen, /What is it/);
 });
 
-test('simulate lists what it knows, and tells what a partition does to a component', async (t) => {
+test('simulate lists its components, and shows how one behaves in a partition', async (t) => {
   const cwd = directory(t, {});
   const run = (...args: readonly string[]) => netsplit(['simulate', ...args], { cwd });
   const listed = (await run()).stdout.trimEnd().split('\n');
@@ -401,7 +403,7 @@ test('simulate lists what it knows, and tells what a partition does to a compone
   assert.deepEqual([json.version, json.scenario.nodes, json.verdict.state, json.operations.length], [1, 3, 'kept', 4]);
 });
 
-test('what cannot be simulated is said', async (t) => {
+test('simulate rejects an unknown component, an unsupported use case and an invalid node count', async (t) => {
   const cwd = directory(t, {});
   const failure = async (...args: readonly string[]) => {
     const { status, stdout, stderr } = await netsplit(['simulate', ...args], { cwd });
@@ -423,7 +425,7 @@ const leader = `defmodule Leader do
 end
 `;
 
-test('learn writes about a rule, or about what it finds', async (t) => {
+test("learn --gotcha describes a rule, using the project's own finding if given a path", async (t) => {
   const cwd = directory(t, { 'lib/leader.ex': leader });
   const id = 'quorum-half-is-not-majority';
   const rule = await netsplit(['learn', '--gotcha', id], { cwd });
@@ -438,7 +440,7 @@ test('learn writes about a rule, or about what it finds', async (t) => {
   assert.equal(read(cwd, 'lib/leader.ex'), leader);
 });
 
-test('learn investigates a symptom, with what the rules find as evidence', async (t) => {
+test('learn --investigation lists findings as evidence for a symptom', async (t) => {
   const cwd = directory(t, { 'lib/leader.ex': leader });
   const { status, stdout } = await netsplit(['learn', '--investigation', 'duplicate-leaders'], { cwd });
   assert.equal(status, 0);
@@ -449,7 +451,7 @@ test('learn investigates a symptom, with what the rules find as evidence', async
   assert.match(empty.stdout, /### Evidence\n\n- _to be completed_/);
 });
 
-test('learn writes into the knowledge base, each thing once', async (t) => {
+test('learn --write adds each entry to the knowledge base only once', async (t) => {
   const cwd = directory(t, { 'lib/leader.ex': leader });
   const run = (...args: readonly string[]) => netsplit(['learn', ...args, '--write'], { cwd });
   assert.deepEqual(await run('--gotcha', 'quorum-half-is-not-majority'), {
@@ -473,7 +475,7 @@ test('learn writes into the knowledge base, each thing once', async (t) => {
   );
 });
 
-test('learn names what there is when it is not told what to write', async (t) => {
+test('learn explains missing or invalid arguments, and lists the symptoms', async (t) => {
   const cwd = directory(t, { 'lib/a.ex': elapsed });
   const failure = async (...args: readonly string[]) => {
     const { status, stdout, stderr } = await netsplit(['learn', ...args], { cwd });
@@ -495,7 +497,7 @@ test('learn names what there is when it is not told what to write', async (t) =>
   assert.equal(read(cwd, 'lib/a.ex'), elapsed);
 });
 
-test('a reader that stops early is no failure', async (t) => {
+test('simulate exits with 0 if its stdout pipe is closed early', async (t) => {
   const child = start(['simulate', 'ra', '--format', 'json'], { cwd: directory(t, {}) });
   child.stdout!.once('data', () => child.stdout!.destroy());
   assert.equal((await outcomeOf(child)).status, 0);

@@ -22,7 +22,7 @@ end
   'rel/env.sh.eex': 'export RELEASE_DISTRIBUTION=sname\n',
 };
 
-test('a log gives its causes as text, with colours only where they are wanted', async (t) => {
+test("doctor prints a log's causes as plain text, and in colour with FORCE_COLOR", async (t) => {
   const cwd = directory(t, { 'app.log': `${shortNames}\n${unexplained.replace('10.0.1.5', '10.0.1.6')}` });
   const { status, stdout } = await netsplit(['doctor', 'app.log'], { cwd });
   assert.equal(status, 1);
@@ -35,7 +35,7 @@ test('a log gives its causes as text, with colours only where they are wanted', 
   assert.ok(all.stdout.includes('\x1b[1mpossible[port-blocked]'));
 });
 
-test('a fix names the node as the project does, and has a placeholder without a project', async (t) => {
+test("doctor's advice uses the project's node name, or a placeholder without a project", async (t) => {
   const asShop = (mixExs: string) => mixExs.replace(':app', ':shop');
   const dialsWeb = `import Config
 config :libcluster, topologies: [dns: [strategy: Cluster.Strategy.DNSPoll, config: [query: "shop.internal", node_basename: "web"]]]
@@ -65,7 +65,7 @@ config :libcluster, topologies: [dns: [strategy: Cluster.Strategy.DNSPoll, confi
   }
 });
 
-test('gzip, UTF-16 and invalid bytes are read', async (t) => {
+test('doctor reads logs with gzip, UTF-16 or invalid bytes', async (t) => {
   const line = '** Hostname 10.0.1.5 is illegal **';
   const utf16 = Buffer.from(`\uFEFF${line}`, 'utf16le');
   const files = {
@@ -86,13 +86,13 @@ test('gzip, UTF-16 and invalid bytes are read', async (t) => {
   );
 });
 
-test('a healthy log has no cause', async (t) => {
+test('doctor reports no cause for a healthy log', async (t) => {
   const outcome = await netsplit(['doctor', '-'], { cwd: directory(t, {}), input: healthyLog });
   assert.deepEqual([outcome.status, outcome.stderr], [0, '']);
   assert.match(outcome.stdout, /^No known cause in this log\. Read \d+ log lines, and recognised \d+ /);
 });
 
-test('a result without a cause is not green if nothing was checked', async (t) => {
+test('doctor does not print a green result if nothing was checked', async (t) => {
   const options = { cwd: directory(t, { 'mix.exs': mix, 'app.log': 'GET /\n\nSent 200\n' }), env: { FORCE_COLOR: '1' } };
   const [log, project, json] = await Promise.all([
     netsplit(['doctor', 'app.log'], options),
@@ -106,7 +106,7 @@ test('a result without a cause is not green if nothing was checked', async (t) =
   assert.deepEqual(checked, { isNothing: true, lines: 2, knownLines: 0 });
 });
 
-test('discovery without distribution is a cause, with both places and the remedy', async (t) => {
+test('doctor reports discovery with distribution turned off, with both locations and advice', async (t) => {
   const cwd = directory(t, { ...misnamedRelease, 'rel/env.sh.eex': 'export RELEASE_DISTRIBUTION=none\n' });
   const { status, stdout } = await netsplit(['doctor'], { cwd });
   assert.equal(status, 1);
@@ -116,7 +116,7 @@ test('discovery without distribution is a cause, with both places and the remedy
   );
 });
 
-test('bad input is an error that says what to do', async (t) => {
+test('doctor exits with 2 and an explanation for unusable input', async (t) => {
   const noise = Buffer.concat(Array.from({ length: 64 }, (_, index) => createHash('sha512').update(String(index)).digest()));
   const cwd = directory(t, { 'core.bin': noise, 'cut.gz': gzipSync(healthyLog).subarray(0, 90), 'logs/a.zip': 'PK\x03\x04' });
   const cases: readonly (readonly [readonly string[], RegExp])[] = [
@@ -138,7 +138,7 @@ test('bad input is an error that says what to do', async (t) => {
   );
 });
 
-test('no control character of a log or its name is printed', async (t) => {
+test('doctor prints no control characters from a log or its file name', async (t) => {
   const name = 'a\u202e\x9b.log';
   const cwd = directory(t, { [name]: '[libcluster:x] unable to connect to :"a\x07\x9b\u202e\\u001b]0;b\x07@\x1b[2Jhost"' });
   for (const format of ['text', 'json']) {
@@ -148,7 +148,7 @@ test('no control character of a log or its name is printed', async (t) => {
   }
 });
 
-test('the files of the project are diagnosed alone, and explain a log', async (t) => {
+test('doctor diagnoses a project without a log, and uses the project to explain a log', async (t) => {
   const cwd = directory(t, misnamedRelease);
   const [alone, log, without] = await Promise.all([
     netsplit(['doctor'], { cwd }),
@@ -166,7 +166,7 @@ test('the files of the project are diagnosed alone, and explain a log', async (t
   assert.equal(JSON.parse(without.stdout).causes[0].id, 'base-name-differs');
 });
 
-test('a file of a project does not pass for a healthy log, and any of its directories names the project', async (t) => {
+test('doctor rejects a project file given as a log, and diagnoses the whole project for a subdirectory', async (t) => {
   const files = { ...misnamedRelease, 'deploy/app.yaml': 'kind: Service\n', 'rel/app.log': healthyLog, 'deploy/log.yaml': shortNames };
   const cwd = directory(t, Object.fromEntries(Object.entries(files).map(([file, text]) => [`shop/${file}`, text])));
   const inShop = (...args: string[]) => inProcess(doctor, args, path.join(cwd, 'shop'));

@@ -13,7 +13,7 @@ async function candidatesIn(root: string) {
   return { notes, found: await findCandidates(root, undefined, { cwd: root, note: (text: string) => notes.push(text) } as never) };
 }
 
-test('the table of possible causes has each rule of a drill, and only rules that exist', () => {
+test('possibleCauseRules has an entry for every drill rule, and lists only existing lint rules', () => {
   assert.deepEqual(
     Object.keys(possibleCauseRules),
     labRules.map(({ id }) => id).filter((id) => id.startsWith('drill-')),
@@ -50,7 +50,7 @@ test('two leaders in examples/election are traced to the election, which is in a
   assert.equal(causes[0]?.hasEdit, true);
 });
 
-test('of several findings, at most two of a fitting rule in the module of the failure are named', () => {
+test('possible causes are limited to two findings of a related rule in the failing module', () => {
   const finding = (line: number, from: number, rule = 'rpc-infinite-timeout') => ({
     ...{ rule, message: '', place: { path: 'lib/a.ex', line } },
     module: { from, to: from + 9 },

@@ -1,6 +1,6 @@
 /**
- * `netsplit drill` without Elixir: its flags, and its reports of a saved history. A real run on the fixture wrote `history-1.json`, which every
- * release must open: do not record it again. Most cases call the command in this process, since starting it takes longer than they do.
+ * Tests the flags of `netsplit drill` and its reports of a saved history, without Elixir. `history-1.json` comes from a real run, and every
+ * release must be able to read it: do not record it again. Most tests run in-process, since starting a process takes longer than the test.
  */
 import assert from 'node:assert/strict';
 import { existsSync, mkdirSync, readdirSync } from 'node:fs';
@@ -89,7 +89,7 @@ The drill failed. Timeline: out.html
   );
 });
 
-test('places keep their lines without the sources, and are relative to the working directory', async (t) => {
+test('locations keep their line numbers without the source files, and are relative to the working directory', async (t) => {
   const bare = await run(directory(t, { 'history-1.json': Buffer.from(`\uFEFF${saved}`, 'utf16le') }), render);
   assert.equal(bare.status, 1, bare.stderr);
   assert.match(bare.stdout, /--> lib\/ledger\/book\.ex:8:1\n\n/);
@@ -97,7 +97,7 @@ test('places keep their lines without the sources, and are relative to the worki
   assert.match(below.stdout, /--> ledger\/book\.ex:8:5\n/);
 });
 
-test('a history shows no file outside the project, and does not steer the terminal', async (t) => {
+test('--render shows no source from outside the project, and escapes terminal control codes', async (t) => {
   const history = saved.replaceAll('lib/ledger/book.ex', '../notes.txt').replaceAll('a is killed', 'a\\u001b[2J is killed');
   const root = directory(t, { 'notes.txt': 'private\n'.repeat(20), 'app/mix.exs': '', 'app/history-1.json': history });
   const { stdout } = await run(path.join(root, 'app'), [...render, '--html', 'out.html']);
@@ -105,7 +105,7 @@ test('a history shows no file outside the project, and does not steer the termin
   assert.doesNotMatch(stdout + read(root, 'app/out.html'), /private/);
 });
 
-test('baselines, levels, the configuration and comments apply as for check', async (t) => {
+test('baselines, --rule, --config and disable comments apply to drill findings', async (t) => {
   const cwd = fixture(t, 'drill');
   const summary = async (...args: string[]) => {
     const { status, stdout } = await run(cwd, [...render, ...args]);
@@ -131,7 +131,7 @@ test('a failure in several drills is one finding', async (t) => {
   assert.deepEqual(JSON.parse(read(cwd, 'out.json')).findings[0].drill.drills, ['ledger', 'again']);
 });
 
-test('a run that stopped early is no pass and writes no baseline, but a scenario that cannot apply is excused', async (t) => {
+test('a drill that stopped early exits with 2 and writes no baseline, but a skipped scenario is no error', async (t) => {
   const stopped = changed((history) => onlyBoot(Object.assign(history, { stopped: { why: 'time-budget', message: 'no time.' } })));
   const skipped = changed((history) => onlyBoot(Object.assign(history, { skipped: [{ scenario: 'kill', reason: 'not here.' }] })));
   const cwd = directory(t, { 'stopped.json': stopped, 'skipped.json': skipped });
@@ -149,7 +149,7 @@ test('a run that stopped early is no pass and writes no baseline, but a scenario
   assert.match(excused.stdout, /not run +kill +not here\./);
 });
 
-test('with no names and no workload it does not say "passed", and names the flags that watch more', async (t) => {
+test('a drill with nothing to observe reports "survived" rather than "passed", and suggests flags', async (t) => {
   const idle = changed((history) => {
     onlyBoot(history);
     Object.assign(history.drill, { scenarios: ['boot'], expressions: {} });
@@ -172,7 +172,7 @@ test('with no names and no workload it does not say "passed", and names the flag
   for (const args of [brief, render]) assert.match((await run(phoenix, args)).stdout, /`netsplit drill --from-tests` serves/);
 });
 
-test('on a terminal a failure gets its picture in the cache, unless --html names a file', async (t) => {
+test('on a terminal, a failed drill writes its picture to the cache unless --html is given', async (t) => {
   const cwd = fixture(t, 'drill');
   await run(cwd, render);
   await run(cwd, [...render, '--html', 'out.html'], true);
@@ -240,7 +240,7 @@ test('wrong flags and damaged histories fail before anything is built or written
   assert.equal(JSON.parse((await run(cwd, ['--nodes', '1', '--format', 'events'])).stdout).type, 'error');
 });
 
-test('--save writes `eventually` and the name of the console', () => {
+test('--save writes `eventually` invariants and `console_name`', () => {
   const invariants = [{ kind: 'eventually', name: 'drained', expression: { text: 'Shop.drained?()' } }] as const;
   assert.match(
     drillFileOf({ consoleName: 'debug', invariants }).text,
@@ -248,7 +248,7 @@ test('--save writes `eventually` and the name of the console', () => {
   );
 });
 
-test('--save keeps what the user typed', () => {
+test('--save writes the options and expressions verbatim', () => {
   const leader = 'Shop.Election.role() == "#{:leader}"';
   const { name, text } = drillFileOf({
     ...{ nodes: 5, split: [3, 2], scenarios: ['cut', 'kill-in-cut'], repeat: 2, settleMs: 1500 },
@@ -280,7 +280,7 @@ end
   );
 });
 
-test('a finding names all the scenarios that have it', async (t) => {
+test('a finding lists every scenario in which it occurred', async (t) => {
   const twice = changed(({ drill, clusters }) => {
     drill.scenarios.push('rolling');
     clusters.push(JSON.parse(JSON.stringify(clusters[0]).replaceAll('"scenario":"kill"', '"scenario":"rolling"')));
@@ -290,7 +290,7 @@ test('a finding names all the scenarios that have it', async (t) => {
     assert.match((await run(cwd, [...render, '--format', format])).stdout, /calls to it fail\. Also in: rolling\./, format);
 });
 
-test('a report in a file ends with the next step, as in a terminal', async (t) => {
+test('a report written with --output-file matches stdout, including the next step', async (t) => {
   const cwd = fixture(t, 'drill');
   const { stdout } = await run(cwd, [...brief, '--output-file', 'pretty:out.txt']);
   assert.match(stdout, /After your fix, run the drill again\.\n$/);

@@ -3,7 +3,7 @@ import path from 'node:path';
 import test from 'node:test';
 import { directory, mix, netsplit } from './netsplit';
 
-/** A pool whose size depends on the machine: a mistake only where there is more than one. */
+/** A PubSub pool size that depends on the machine, which is a bug only in a cluster. */
 const varying = `defmodule App.Leader do
   def children, do: [{Phoenix.PubSub, name: App.PubSub, pool_size: System.schedulers_online()}]
 end
@@ -17,7 +17,7 @@ async function check(cwd: string, ...args: readonly string[]) {
   return { status, severity: /(\w+)\[pubsub-pool-size-varies\]/.exec(stdout)?.[1], stdout, stderr };
 }
 
-test('a rule that only matters in a cluster speaks as info where there is no sign of one, and says what would raise it', async (t) => {
+test('a cluster-only rule reports `info` without signs of a cluster, and notes its severity in a cluster', async (t) => {
   const cwd = directory(t, { 'mix.exs': mix, 'lib/leader.ex': varying });
   const none = await check(cwd);
   assert.deepEqual([none.severity, none.status], ['info', 0]);
@@ -34,7 +34,7 @@ test('a rule that only matters in a cluster speaks as info where there is no sig
   }
 });
 
-test('a severity that the user has set holds without a cluster', async (t) => {
+test('a configured severity is not lowered in a project without a cluster', async (t) => {
   const configured = directory(t, {
     'mix.exs': mix,
     'lib/leader.ex': varying,
@@ -45,7 +45,7 @@ test('a severity that the user has set holds without a cluster', async (t) => {
   assert.equal((await check(plain, '--rule', 'pubsub-pool-size-varies=warning')).severity, 'warning');
 });
 
-test('--explain-project tells every sign with its place', async (t) => {
+test('--explain-project lists each sign of a cluster with its location', async (t) => {
   const cwd = directory(t, {
     'app/mix.exs': clustered,
     'app/lib/watch.ex': 'defmodule App.Watch do\n  def watch, do: :net_kernel.monitor_nodes(true)\nend\n',
@@ -64,7 +64,7 @@ test('--explain-project tells every sign with its place', async (t) => {
     assert.ok(stderr.includes(sign), `${sign}\n${stderr}`);
 });
 
-test('--explain-project says what was looked for where there is no sign, and that a package may be used in clusters', async (t) => {
+test('--explain-project explains a project without cluster signs, a package, and a file outside any project', async (t) => {
   const none = await check(directory(t, { 'mix.exs': mix, 'lib/leader.ex': varying }), '--explain-project');
   assert.match(none.stderr, /shows no sign of a cluster, so these rules report `info`.*\n.* {2}pubsub-pool-size-varies\n/s);
   assert.match(none.stderr, /Signs of a cluster are:\n.*libcluster.*`Node\.connect\/1`.*`-name` in `vm\.args`/s);
@@ -74,7 +74,7 @@ test('--explain-project says what was looked for where there is no sign, and tha
   assert.match(lone.stderr, /1 file outside any Mix project/);
 });
 
-test('the signs of the example are those that are there', async () => {
+test('--explain-project identifies examples/inventory as clustered by libcluster', async () => {
   const { stderr } = await netsplit(['check', '--explain-project', '--format', 'json', 'examples/inventory'], { cwd: path.resolve('.') });
   assert.match(stderr, /the project `examples\/inventory` is clustered/);
   assert.match(stderr, /examples\/inventory\/mix\.exs:\d+:\d+: libcluster/);

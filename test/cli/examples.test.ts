@@ -5,7 +5,7 @@ import test from 'node:test';
 import { rules } from '../../core/rules/index';
 import { fixture, netsplit } from './netsplit';
 
-/** Applications with mistakes that are like those of real ones; of each the findings stand in a file of its own. */
+/** Example applications with realistic bugs. Their expected findings are in test/fixtures/NAME.expected.tsv. */
 const applications = ['inventory', 'presence', 'ledger', 'tickets', 'board', 'kiosk'];
 
 /** `path⇥line⇥rule` of each finding that is expected, sorted. */
@@ -15,7 +15,7 @@ function expectedOf(application: string): readonly string[] {
 }
 
 for (const application of applications) {
-  test(`examples/${application}: every planted mistake at its line, and nothing else`, async () => {
+  test(`examples/${application}: check reports exactly the planted bugs, at their lines`, async () => {
     const cwd = path.resolve('examples', application);
     const { stdout } = await netsplit(['check', '--format', 'json', '--fail-on', 'never'], { cwd });
     const { findings } = JSON.parse(stdout) as { findings: { path: string; rule: string; range: { start: { line: number } } }[] };
@@ -29,7 +29,7 @@ test('the examples show a finding of every rule that is on by default', () => {
   assert.deepEqual(missing, []);
 });
 
-test('examples/inventory-fixed: silence', async () => {
+test('examples/inventory-fixed: check reports nothing', async () => {
   const { status, stdout, stderr } = await netsplit(['check', '--fail-on', 'info'], { cwd: path.resolve('examples/inventory-fixed') });
   assert.equal(status, 0, stderr);
   assert.match(stdout + stderr, /No findings in 35 files/);
@@ -37,7 +37,7 @@ test('examples/inventory-fixed: silence', async () => {
 
 test('code that only looks like a mistake is not reported', async (t) => {
   const cwd = fixture(t, '../lookalikes');
-  // Horde does not enforce any quorum: that finding is true.
+  // The fixture has one true positive, since Horde does not enforce a quorum, so turn that rule off.
   const { stdout, stderr } = await netsplit(['check', '--rule', 'horde-quorum-not-enforced=off'], { cwd });
   assert.equal(stdout + stderr, 'netsplit: No findings in 16 files.\n');
 });

@@ -4,7 +4,7 @@ import path from 'node:path';
 import test from 'node:test';
 import { directory, elapsed, netsplit, write } from './netsplit';
 
-/** The paths of the files in which something is found. */
+/** Returns the file path of each finding. */
 async function found(cwd: string, ...args: readonly string[]): Promise<readonly string[]> {
   const { stdout, stderr } = await netsplit(['check', '--format', 'concise', ...args], { cwd });
   assert.doesNotMatch(stderr, /internal error/);
@@ -19,7 +19,7 @@ test('every .ex and .exs file below the paths is linted, but no dependency and n
   const linted = ['.formatter.exs', 'apps/a/lib/a.ex', 'config/runtime.exs', 'lib/a.ex', 'lib/b.exs'];
   const cwd = directory(t, {
     ...Object.fromEntries([...skipped, ...linted].map((file) => [file, elapsed])),
-    // In scripts rules below `error` are off by themselves.
+    // By default, scripts get only rules of severity `error`.
     '.netsplit.json': '{ "overrides": [{ "files": ["**"], "rules": { "clock-wall-elapsed": "warning" } }] }',
   });
   assert.deepEqual(await found(cwd), linted);
@@ -27,7 +27,7 @@ test('every .ex and .exs file below the paths is linted, but no dependency and n
   assert.deepEqual(await found(path.join(cwd, 'apps'), '../lib', 'a/lib'), ['../lib/a.ex', '../lib/b.exs', 'a/lib/a.ex']);
 });
 
-test('what is named is linted, wherever it stands', async (t) => {
+test('explicitly named paths are linted even if ignored or excluded', async (t) => {
   const cwd = directory(t, {
     'deps/d/lib/d.ex': elapsed,
     'ignored.ex': elapsed,
@@ -43,7 +43,7 @@ test('what is named is linted, wherever it stands', async (t) => {
   assert.match(none.stderr, /nothing to lint in the working directory: the configuration excludes the only file/);
 });
 
-test('.gitignore files count where they stand, inner ones over outer ones, also above the path', async (t) => {
+test('nested .gitignore files override outer ones, and those above the linted path apply too', async (t) => {
   const cwd = directory(t, {
     '.gitignore': '/top.ex\ngenerated/\n*.gen.ex\n\n# comment\n',
     'top.ex': elapsed,
@@ -61,7 +61,7 @@ test('.gitignore files count where they stand, inner ones over outer ones, also 
   assert.deepEqual(await found(path.join(cwd, 'lib/keep'), '.'), ['b.gen.ex']);
 });
 
-test('symbolic links are followed within the root, each file once, and cycles end', async (t) => {
+test('symlinks are followed within the root, each file is linted once, and cycles terminate', async (t) => {
   const outside = directory(t, { 'o.ex': elapsed });
   const cwd = directory(t, { 'lib/a.ex': elapsed, 'deps/d/d.ex': elapsed, 'shared/s.ex': elapsed });
   symlinkSync('..', path.join(cwd, 'lib/up'));
@@ -72,7 +72,7 @@ test('symbolic links are followed within the root, each file once, and cycles en
   symlinkSync('../shared', path.join(cwd, 'lib/shared'));
   symlinkSync('../deps/d', path.join(cwd, 'lib/d'));
   assert.deepEqual(await found(cwd), ['lib/a.ex', 'shared/s.ex']);
-  // Below `lib` alone, `shared` is out of the root.
+  // With `lib` as the root, the link to `shared` points outside it.
   assert.deepEqual(await found(cwd, 'lib'), ['lib/a.ex']);
   assert.deepEqual(await found(cwd, 'lib/o.ex', 'lib/shared'), ['lib/o.ex', 'lib/shared/s.ex']);
   symlinkSync('inner', path.join(cwd, 'shared/link'));
@@ -80,7 +80,7 @@ test('symbolic links are followed within the root, each file once, and cycles en
   assert.deepEqual(await found(cwd, 'shared'), ['shared/inner/i.ex', 'shared/s.ex']);
 });
 
-test('names with spaces, quotes and other scripts', async (t) => {
+test('files with spaces, quotes or non-ASCII characters in their names are linted', async (t) => {
   const names = ['lib/a b.ex', "lib/it's.ex", 'lib/Ünï.ex', 'lib/購.ex', 'lib/%41.ex', 'lib/[x].ex'];
   const cwd = directory(t, Object.fromEntries(names.map((name) => [name, elapsed])));
   assert.deepEqual(await found(cwd), [...names].sort());

@@ -26,8 +26,8 @@ test('--fix applies safe fixes and reports what remains', async (t) => {
   assert.equal((await netsplit(['check', '--fix'], { cwd: directory(t, { 'a.ex': elapsed }) })).status, 0);
 });
 
-test('--unsafe-fixes applies both kinds, again and again until nothing changes', async (t) => {
-  // The mistyped comment turns the finding below it off once it is spelled right; then nothing is left to fix there.
+test('--unsafe-fixes applies safe and unsafe fixes repeatedly, until nothing changes', async (t) => {
+  // Once its spelling is fixed, the directive suppresses the finding below it, which then needs no fix.
   const cwd = directory(t, {
     'a.ex': `${elapsed}\n${both.replace('Elapsed', 'Other').replace('    Time', '    # netsplit:disable-next-line clock-wall-elapsed -- why\n    Time')}`,
   });
@@ -62,7 +62,7 @@ test('fixes keep the byte order mark, line ends, mode and links', async (t) => {
   assert.deepEqual(readdirSync(cwd).sort(), ['.git', 'bom.ex', 'crlf.ex', 'link.ex', 'real', 'run.ex']);
 });
 
-test('a file that cannot be written is named, and the status is 2', async (t) => {
+test('--fix reports an unwritable file with status 2, and fixes the others', async (t) => {
   const cwd = directory(t, { 'a.ex': elapsed, 'b.ex': elapsed });
   chmodSync(cwd, 0o777);
   chmodSync(path.join(cwd, 'a.ex'), 0o444);
@@ -76,7 +76,7 @@ test('a file that cannot be written is named, and the status is 2', async (t) =>
   assert.equal(read(cwd, 'b.ex'), elapsedFixed);
 });
 
-test('a file that has changed since it was linted is left as it is', (t) => {
+test('writeFixed does not overwrite a file that changed after linting', (t) => {
   const changed = `# Somebody else was here.\n${elapsed}`;
   const cwd = directory(t, { 'a.ex': changed });
   assert.throws(
@@ -108,7 +108,7 @@ test('--diff --unsafe-fixes shows unsafe fixes too', async (t) => {
   const cwd = directory(t, { 'a.ex': both });
   assert.doesNotMatch((await netsplit(['check', '--diff'], { cwd })).stdout, /^-#/m);
   const { stdout } = await netsplit(['check', '--diff', '--unsafe-fixes'], { cwd });
-  // Spelled right, the comment has nothing to turn off, and goes.
+  // Once its spelling is fixed, the directive suppresses nothing, and so is removed.
   assert.match(stdout, /^-# netsplit:disable-next-line clock-wall-elapsed -- mistyped$/m);
   assert.equal(read(cwd, 'a.ex'), both);
 });
@@ -123,7 +123,7 @@ test('--diff works for standard input', async (t) => {
   assert.match(stdout, /^\+ {4}System\.monotonic_time\(:second\) - start$/m);
 });
 
-/** Every file below a directory but the repository's own, by path. */
+/** Returns the text of every file under `root` by path, except in `.git`. */
 function contents(root: string): Readonly<Record<string, string>> {
   const files = readdirSync(root, { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile());
   return Object.fromEntries(

@@ -13,14 +13,14 @@ import { validSarif } from './sarif';
 const controlStart = '\u001B';
 const yellow = `${controlStart}[33m`;
 
-test('pretty: the code with carets, related places, fixes and the sum', async (t) => {
+test('pretty: shows code with carets, related locations, fixes and a summary', async (t) => {
   const { status, stdout, stderr } = await netsplit(['check', '--format', 'pretty'], { cwd: fixture(t, 'shop') });
   assert.equal(status, 1);
   assert.equal(stderr, '');
   assertSnapshot('shop.pretty.txt', stdout);
 });
 
-test('pretty: info and hints take one line unless asked for, and the most severe findings come last', async (t) => {
+test('pretty: info and hints take one line without --verbose or a named file, and the most severe findings come last', async (t) => {
   const levels = { 'a.ex': 'error', 'b.ex': 'info', 'c.ex': 'warning', 'd.ex': 'hint', 'e.ex': 'info' };
   const overrides = Object.entries(levels).map(([file, level]) => ({ files: [file], rules: { 'clock-wall-elapsed': level } }));
   const sources = Object.fromEntries(Object.keys(levels).map((file) => [file, elapsed]));
@@ -52,7 +52,7 @@ function assertSnapshot(name: string, text: string): void {
   assert.equal(text, readFileSync(file, 'utf8'), `${file} differs; if that is meant: UPDATE_SNAPSHOTS=1 npm test cli/formats`);
 }
 
-test('pretty: carets stand under what is meant, also after wide characters and tabs', async (t) => {
+test('pretty: carets line up after wide characters and tabs', async (t) => {
   const line = '\t{"購物 🛒 é", Time.diff(Time.utc_now(), start)}';
   const cwd = directory(t, { 'a.ex': elapsed.replace('    Time.diff(Time.utc_now(), start)', line) });
   const { stdout } = await netsplit(['check', '--format', 'pretty'], { cwd });
@@ -66,7 +66,7 @@ test('pretty: carets stand under what is meant, also after wide characters and t
   );
 });
 
-test('pretty: long lines and long ranges are cut, control characters are shown', async (t) => {
+test('pretty: long lines and ranges are truncated, and control characters are made visible', async (t) => {
   const filler = 'x'.repeat(300);
   const cwd = directory(t, {
     'long.ex': elapsed.replace('    Time.diff(Time.utc_now(), start)', `    {"${filler}", Time.diff(Time.utc_now(), start), "${filler}"}`),
@@ -87,7 +87,7 @@ test('pretty: long lines and long ranges are cut, control characters are shown',
   assert.match(stdout, /␛\[2J/);
 });
 
-test('colours: asked for by FORCE_COLOR, forbidden by NO_COLOR, absent where nothing shows them', async (t) => {
+test('colours: off in a pipe, enabled by FORCE_COLOR, and overridden by NO_COLOR', async (t) => {
   const cwd = directory(t, { 'a.ex': elapsed });
   const args = ['check', '--format', 'pretty'];
   const plain = await netsplit(args, { cwd });
@@ -119,7 +119,7 @@ test('concise: one line for each finding', async (t) => {
   assert.equal(stderr, 'netsplit: 1 error, 3 warnings in 5 files (1 suppressed).\n');
 });
 
-test('json: the documented shape, no more and no less', async (t) => {
+test('json: has exactly the documented fields', async (t) => {
   const cwd = directory(t, { 'lib/a.ex': elapsed });
   const { stdout } = await netsplit(['check', '--format', 'json'], { cwd });
   const { durationMs, ...summary } = JSON.parse(stdout).summary;
@@ -165,14 +165,14 @@ function applied(text: string, edits: readonly JsonEdit[]): string {
     .reduce((result, { range, newText }) => result.slice(0, offset(range.start)) + newText + result.slice(offset(range.end)), text);
 }
 
-test('json: a finding without a fix has none', async (t) => {
+test('json: a finding without a fix has no `fix` key', async (t) => {
   const cwd = directory(t, { 'a.ex': '# netsplit:disable-for-this-file\n' });
   const [finding] = JSON.parse((await netsplit(['check', '--format', 'json'], { cwd })).stdout).findings;
   assert.equal(finding.rule, 'unused-suppression');
   assert.ok(!('fix' in finding));
 });
 
-test('jsonl: the findings of json, one a line', async (t) => {
+test('jsonl: has the same findings as json, one per line', async (t) => {
   const cwd = fixture(t, 'shop');
   const json = JSON.parse((await netsplit(['check', '--format', 'json'], { cwd })).stdout);
   const { stdout } = await netsplit(['check', '--format', 'jsonl'], { cwd });
@@ -221,7 +221,7 @@ test('sarif: valid, with rules, related places, fixes and suppressions', async (
     ['clock-wall-elapsed', 'warning', at('lib/shop/leader.ex', 10, 5, 'Time.diff(Time.utc_now(), start)'.length)],
     ['clock-wall-elapsed', 'warning', at('lib/shop/stock.ex', 7, 12, 'Time.diff(Time.utc_now(), start, :millisecond)'.length)],
     ['unused-suppression', 'warning', at('lib/shop/stock.ex', 11, 36, 'clock-wall-elapsed'.length)],
-    // The cart before it is one character of two code units.
+    // The cart emoji earlier on the line counts as two UTF-16 code units.
     ['clock-wall-elapsed', 'warning', at('lib/shop/wide.ex', 5, 14, 'Time.diff(Time.utc_now(), start)'.length)],
   ]);
   for (const result of run.results) assert.equal(driver.rules[result.ruleIndex].id, result.ruleId);
@@ -237,7 +237,7 @@ test('sarif: valid, with rules, related places, fixes and suppressions', async (
   assert.equal(new Set(prints).size, prints.length);
 });
 
-test('sarif: what could not be linted is told; no suppressions where there are none', async (t) => {
+test('sarif: skipped files become notifications, and `suppressions` is omitted if there are none', async (t) => {
   const cwd = directory(t, { 'a b.ex': elapsed, 'ü.ex': Buffer.from([0]) });
   const { stdout } = await netsplit(['check', '--format', 'sarif'], { cwd });
   const [run] = validSarif(stdout).runs;
@@ -249,7 +249,7 @@ test('sarif: what could not be linted is told; no suppressions where there are n
   assert.equal(validSarif(outside.stdout).runs[0].results.length, 1);
 });
 
-test('github: annotations, with what would end them escaped', async (t) => {
+test('github: prints annotations with delimiters escaped', async (t) => {
   const cwd = directory(t, { 'a,b:c%.ex': elapsed });
   const { stdout } = await netsplit(['check', '--format', 'github'], { cwd });
   const [line, end] = stdout.split('\n');
@@ -302,7 +302,7 @@ test('junit: well-formed, a failed case for each rule of a file, a passed one wi
   assert.equal(passed.testsuite.testcase.length, 1);
 });
 
-test('markdown: a table and the sum', async (t) => {
+test('markdown: prints a table and a summary', async (t) => {
   const cwd = directory(t, { 'a|b.ex': elapsed });
   const { stdout } = await netsplit(['check', '--format', 'markdown'], { cwd });
   assert.match(stdout, /^\| warning \| `a\\\|b\.ex:5:5` \| `clock-wall-elapsed` \| .+ \|$/m);

@@ -1,4 +1,6 @@
-/** Every recipe and snippet, in an application that has its packages and runs as a cluster: named after it, and without a finding. */
+/**
+ * Tests that every recipe and snippet uses the project's name and passes `check`, in a clustered application with the needed dependencies.
+ */
 import assert from 'node:assert/strict';
 import test, { type TestContext } from 'node:test';
 import { codeOf } from '../../design/code/code';
@@ -10,7 +12,7 @@ import { directory, netsplit } from './netsplit';
 
 type Files = Readonly<Record<string, string>>;
 
-/** One without configuration, and one that is configured and deployed. */
+/** Returns two applications: a bare one, and one with configuration and release files. */
 function applications(dependencies: readonly string[] = [], children: readonly string[] = []): readonly Files[] {
   const bare = {
     '.netsplit.json': '{ "cluster": true }',
@@ -70,7 +72,7 @@ test('every snippet has the name of the project, and passes check', async (t) =>
   const projects = new Map<string, Files>();
   for (const one of snippets) {
     const needs = [...one.description.matchAll(/(\w+) (~> [\d.]*\d)/g)].map(([, name, version]) => `{:${name}, "${version}"}`);
-    // A snippet edits one file, so starting it is left to the user.
+    // A snippet edits only one file, so the test adds the supervisor child, as a user would.
     const supervisor = one.description.includes('`libcluster-supervisor`')
       ? [expand(snippet('libcluster-supervisor'), 'lib/shop/application.ex')]
       : [];

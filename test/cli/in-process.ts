@@ -1,4 +1,4 @@
-/** A command of the command line as a call. A process of its own would spend ten times as long on loading and warming up. */
+/** Runs CLI commands inside the test process. A child process would spend ten times as long on loading and warming up. */
 import path from 'node:path';
 import { Readable } from 'node:stream';
 import type { Command } from '../../cli/src/commands/command';
@@ -15,11 +15,11 @@ export interface Outcome {
 export interface Call extends Pick<Host, 'cwd' | 'env'> {
   readonly input?: string | Buffer;
   readonly isTTY?: boolean;
-  /** How a note is written to standard error. Default: as a process writes it. */
+  /** Formats a `host.note()` message for standard error. Defaults to the real CLI's format. */
   readonly noteText?: (message: string) => string;
 }
 
-/** What a process that runs the command would leave. An internal error is thrown, with its stack. */
+/** Runs a command, and returns its exit status and output. Internal errors are rethrown, so that their stack is visible. */
 export async function call(run: Command['run'], args: readonly string[], options: Call): Promise<Outcome> {
   const { cwd, env, input = '', isTTY = false } = options;
   const out = { stdout: '', stderr: '' };
@@ -28,7 +28,7 @@ export async function call(run: Command['run'], args: readonly string[], options
     cwd: path.resolve(cwd),
     env,
     bundles: path.resolve('dist'),
-    // The cache digests this file to tell builds apart. A small one serves, since a cache of the tests sees one build.
+    // The cache hashes this file to tell builds apart. The small entry script is enough, since a test cache only sees one build.
     program: path.resolve('dist/cli.js'),
     stdin: Readable.from(input.length > 0 ? [Buffer.from(input)] : []) as NodeJS.ReadStream,
     stdout: stream('stdout'),

@@ -41,8 +41,8 @@ const page = { path: 'lib/page.ex', text: 'defmodule Page do\n  use Web\n  def s
 
 const program = path.resolve('dist/parser-thread.js');
 
-// A run would hide it if the thread did nothing: it would only be slower.
-test('the other thread makes the tree that this one would, summarises what is wanted, and ends', async () => {
+// No other test would notice if the worker thread did nothing: runs would only be slower.
+test('the parser thread produces the same trees as the main thread, returns summaries, and exits', async () => {
   const { port1, port2 } = new MessageChannel();
   const states = () => new Int32Array(new SharedArrayBuffer(12));
   const files = [web('Shop.Repo'), page, { path: 'lib/a.ex', text: elapsed }];
@@ -58,7 +58,7 @@ test('the other thread makes the tree that this one would, summarises what is wa
   );
 });
 
-test('a summary of another thread is taken only if each `use` brings the same here', async (t) => {
+test("a worker's summary is reused only if each `use` expands the same way on the main thread", async (t) => {
   const extract = await createExtractor();
   for (const [alias, isTaken] of [
     ['Shop.Repo', true],
@@ -88,7 +88,7 @@ test('a summary of another thread is taken only if each `use` brings the same he
   }
 });
 
-test('a number of threads that is none', async (t) => {
+test('--jobs rejects an invalid thread count', async (t) => {
   const cwd = directory(t, { 'a.ex': elapsed });
   for (const jobs of ['0', '1.5', 'all', '99999']) {
     const { status, stdout, stderr } = await netsplit(['check', '--jobs', jobs], { cwd });

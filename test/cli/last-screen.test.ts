@@ -1,4 +1,4 @@
-/** A terminal shows only the end of a report, so the answer and the next step stand there. */
+/** Tests that reports end with the verdict and the next step, since a terminal shows only their last lines. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { dispatch } from '../../cli/src/commands/dispatch';
@@ -13,7 +13,7 @@ const project = { ...sources, 'shop/mix.exs': mix.replace('deps: []', 'deps: [{:
 const shown = async (command: string, cwd: string, isTTY = true) =>
   (await call(dispatch, command.split(' '), { cwd, isTTY, env: { NO_COLOR: '1', NETSPLIT_UNDER_MIX: '1' } })).stdout;
 
-test('a long check says where to start, and names review only in a project', async (t) => {
+test('a long check report ends with where to start, and suggests review only in a project', async (t) => {
   const cwd = directory(t, project);
   assert.match(await shown('check --no-cache', cwd), / at shop\/lib\/A\.ex:3: Quorum.*\nStart with `mix netsplit review shop`.*\n$/);
   assert.match(await shown('check --no-cache', directory(t, sources)), /\nStart at shop\/lib\/A\.ex:3: Quorum.*\n$/);
@@ -30,7 +30,7 @@ test('a review ends with its verdict in a terminal, and begins with it in a pipe
   assert.match(await shown('review shop', cwd, false), /^# .*\n\n\*\*Split brain[\s\S]*`netsplit review --evidence`\.\n$/);
 });
 
-test('doctor ends with the top cause and its fix, and does not hide a tie', async (t) => {
+test('doctor ends with the top cause and its advice, or notes that several causes are tied', async (t) => {
   const cwd = directory(t, {
     'a.log': '** System NOT running to use fully qualified hostnames **\n** Hostname 10.0.1.5 is illegal **',
     'b.log': '** Node a@b not responding **',

@@ -15,7 +15,7 @@ test('endless standard input is read only to the limit', { skip }, (t) => {
   assert.match(stderr, /a\.ex: not linted: larger than 2 MiB/);
 });
 
-test('output that cannot be written, or only in part, is status 2', { skip }, (t) => {
+test('a failed or partial write to stdout exits with 2', { skip }, (t) => {
   const cwd = directory(t, { 'mix.exs': mix, 'lib/a.ex': clean });
   for (const script of ['"$0" "$1" check --no-cache --format sarif > /dev/full', 'ulimit -f 1; "$0" "$1" rules --format json > out']) {
     const { status, stderr } = shell(script, cwd);
@@ -39,7 +39,7 @@ for (const [what, name, text, message] of [
     assert.match(stderr, message);
   });
 
-test('a configuration in a code fence is refused for that', async (t) => {
+test('a configuration wrapped in a Markdown code fence gets a specific error', async (t) => {
   const { stderr } = await netsplit(['check'], { cwd: directory(t, { '.netsplit.json': '```json\n{}\n```\n', 'a.ex': clean }) });
   assert.match(stderr, /\.netsplit\.json:1:1.*Markdown code fence/);
 });

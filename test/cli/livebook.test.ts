@@ -6,7 +6,7 @@ import { directory, elapsed, elapsedFixed, mix, netsplit, read, repository, writ
 const cell = (code: string, fence = '```', language = 'elixir') => `${fence}${language}\n${code}${fence}\n\n`;
 const places = (stdout: string) => stdout.match(/^\S+ \w+\[[\w-]+\]/gm) ?? [];
 
-test('only cells that run are checked and fixed, with any line ends', async (t) => {
+test('only executable Elixir cells are checked and fixed, with LF or CRLF', async (t) => {
   const notebook = (code: string) =>
     [
       `# Café 😀 "\n\n${cell(code)}`,
@@ -27,7 +27,7 @@ test('only cells that run are checked and fixed, with any line ends', async (t) 
   }
 });
 
-test('cells share aliases, a longer fence holds a shorter one, and comments suppress', async (t) => {
+test('notebooks support aliases across cells, nested code fences and disable comments', async (t) => {
   const aliased = elapsed.replaceAll('Time.', 'T.');
   const suppressed = aliased.replace('    T.diff', '    # netsplit:disable-for-next-line clock-wall-elapsed -- for a log\n$&');
   const cwd = directory(t, {
@@ -38,7 +38,7 @@ test('cells share aliases, a longer fence holds a shorter one, and comments supp
   assert.match(stderr, /1 suppressed/);
 });
 
-test('a broken cell is named at its line', async (t) => {
+test('a syntax error in a cell is reported at its notebook line', async (t) => {
   const cwd = directory(t, { 'a.livemd': `# It's (a title\n\n${cell('x = [1\n')}` });
   assert.match((await netsplit(['check'], { cwd })).stderr, /a\.livemd:4:5: not fully checked: syntax error: `\[`/);
 });

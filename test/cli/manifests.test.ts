@@ -42,7 +42,7 @@ async function check(cwd: string, ...args: readonly string[]): Promise<readonly 
   return stdout.split('\n').flatMap((line) => /^(.+?:\d+:\d+: \w+\[[\w-]+\])/.exec(line)?.[1] ?? []);
 }
 
-test('where the mistake stands, to the column, among the findings in Elixir', async (t) => {
+test('findings in manifests have exact positions, and are sorted together with Elixir findings', async (t) => {
   const cwd = directory(t, {
     ...files,
     'rel/vm.args.eex': vmArgs,
@@ -75,7 +75,7 @@ test('where the mistake stands, to the column, among the findings in Elixir', as
   ]);
 });
 
-test('nothing in files that are no project’s, or say nothing', async (t) => {
+test('manifests that are correct, malformed, test fixtures or outside a project have no findings', async (t) => {
   const cwd = directory(t, {
     'shop/mix.exs': mix,
     'shop/lib/a.ex': clean,
@@ -96,7 +96,7 @@ test('nothing in files that are no project’s, or say nothing', async (t) => {
   assert.match(stderr, /no Elixir files \(\.ex, \.exs\) in `deploy`/);
 });
 
-test('levels, overrides, exclusions and `--rule` hold for them', async (t) => {
+test('levels, overrides, exclusions and `--rule` apply to manifests', async (t) => {
   const cwd = directory(t, { ...files, 'rel/vm.args.eex': vmArgs, 'deploy/app.yaml': written });
   const configure = (configuration: unknown): void => write(cwd, { '.netsplit.json': JSON.stringify(configuration) });
   const [yaml, args] = ['deploy/app.yaml:14:23', 'rel/vm.args.eex:3:12'];
@@ -115,7 +115,7 @@ test('levels, overrides, exclusions and `--rule` hold for them', async (t) => {
   assert.deepEqual(await check(cwd), []);
 });
 
-test('comments turn findings off, each in the way of its file', async (t) => {
+test("disable comments work in each manifest's own comment syntax", async (t) => {
   const disable = (instruction: string, reason = ' -- known') => `netsplit:${instruction} cluster-secrets${reason}`;
   const cwd = directory(t, {
     ...files,
@@ -124,7 +124,7 @@ test('comments turn findings off, each in the way of its file', async (t) => {
     'deploy/app.yaml': written.replace('# kept here', `# ${disable('disable-for-this-line', '')}`),
     'deploy/other.yaml': `# ${disable('disable-for-this-file')}\n${written}`,
     'deploy/quoted.yaml': written.replace('# kept here', '').replace('name: app\n', `name: "# ${disable('disable-for-this-file')}"\n`),
-    // To Docker this is a part of the value.
+    // Docker has no trailing comments, so this is part of the value.
     Dockerfile: `FROM elixir:1.17\nENV RELEASE_COOKIE=abc # ${disable('disable-for-this-line')}\n`,
     'prod.Dockerfile': image.replace('    RELEASE', `    # ${disable('disable-for-next-line')}\n    RELEASE`),
     'rel/env.sh.eex': `export RELEASE_COOKIE=abc # ${disable('disable-for-this-line')}\necho "${disable('disable-for-next-line')}"\n`,
@@ -142,7 +142,7 @@ test('comments turn findings off, each in the way of its file', async (t) => {
   assert.equal(read(cwd, 'fly.toml'), `[env]\n# ${disable('disable-for-lines:1')}\nRELEASE_COOKIE = "abc"\nRELEASE_NODE = "a"\n`);
 });
 
-test('standard input in the place of one', async (t) => {
+test('a manifest can be linted from standard input', async (t) => {
   const cwd = directory(t, { ...files, 'rel/vm.args.eex': '+K true\n' });
   for (const name of ['rel/vm.args.eex', 'config/vm.args']) {
     const { stdout } = await netsplit(['check', '--format', 'concise', '--stdin-filename', name, '-'], { cwd, input: vmArgs });
@@ -150,7 +150,7 @@ test('standard input in the place of one', async (t) => {
   }
 });
 
-test('the formats know their texts and places', async (t) => {
+test('JSON, pretty and SARIF reports locate findings in manifests', async (t) => {
   const cwd = directory(t, {
     ...files,
     'deploy/app.yaml': stateful.replace('größer😀-geheim', 'x😀').replace('value:', 'value: # 😀\n               '),
@@ -170,7 +170,7 @@ test('the formats know their texts and places', async (t) => {
   assert.equal(sarif.runs[0].results[0].locations[0].physicalLocation.artifactLocation.uri, 'deploy/app.yaml');
 });
 
-test('what is learned from one is written in its language', async (t) => {
+test('learn --gotcha shows a YAML finding in YAML code blocks', async (t) => {
   const cwd = directory(t, { ...files, 'deploy/app.yaml': written });
   const { stdout } = await netsplit(['learn', '.', '--gotcha', 'cluster-secrets'], { cwd });
   assert.match(stdout, /```yaml\n[^`]*value: "pYSQXPnK7mk"/);

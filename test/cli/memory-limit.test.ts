@@ -12,7 +12,7 @@ const limited = (...args: string[]) => ['-c', 'ulimit -v 4194304 && exec "$@"', 
 const cli = path.resolve('dist/cli.js');
 const files = { 'mix.exs': mix, 'lib/a.ex': 'defmodule A do\n  def run(node), do: :rpc.call(node, A, :run, [])\nend\n' };
 
-test('commands that parse give what they give without a limit', { skip: skip || !canRestart }, (t) => {
+test('check and doctor give the same output under a virtual memory limit', { skip: skip || !canRestart }, (t) => {
   const options = { cwd: directory(t, files), encoding: 'utf8' } as const;
   for (const args of [['check', '--no-cache', '--fail-on', 'info', '--jobs', '2'], ['doctor'], ['check', '--unknown']]) {
     const [under, free] = [spawnSync('sh', limited(cli, ...args), options), spawnSync(process.execPath, [cli, ...args], options)];
@@ -20,21 +20,21 @@ test('commands that parse give what they give without a limit', { skip: skip || 
   }
 });
 
-test('no process outlives the one that was started', { skip: skip || !canRestart }, async (t) => {
+test('killing the CLI also ends the process that it restarted itself as', { skip: skip || !canRestart }, async (t) => {
   for (const signal of ['SIGTERM', 'SIGKILL'] as const) {
     const server = spawn('sh', limited(cli, 'mcp'), { cwd: directory(t, files) });
-    // Node closes the pipe to a child that has exited, which would end the server anyway.
+    // Keep stdin open. Node closes it when the child exits, which would end the server regardless of the signal.
     server.stdin.destroy = () => server.stdin;
     server.stdin.write('{"jsonrpc":"2.0","id":1,"method":"ping"}\n');
     await once(server.stdout, 'data');
     server.kill(signal);
-    // The other process holds the same pipes.
+    // `close` fires only after the restarted process has exited too, because it shares the pipes.
     assert.deepEqual(await once(server, 'close'), [null, signal]);
     server.stdin.end();
   }
 });
 
-test('a Node without the flag gets one sentence', { skip }, (t) => {
+test('a Node without --disable-wasm-trap-handler gets a one-line error under a memory limit', { skip }, (t) => {
   const cwd = directory(t, { ...files, 'old.cjs': 'process.allowedNodeEnvironmentFlags = new Set();' });
   const { status, stderr } = spawnSync('sh', limited('-r', './old.cjs', cli, 'check', '--no-cache'), { cwd, encoding: 'utf8' });
   assert.equal(status, 2);

@@ -1,4 +1,4 @@
-/** The command line as a user has it: arguments, files, and what it writes. */
+/** Helpers for end-to-end CLI tests: create files, run a command, and capture its output. */
 
 import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -13,7 +13,7 @@ import { readableCommand } from './unprivileged';
 export const bundle = path.resolve('dist/cli.js');
 export const fixtures = path.resolve('test/fixtures/cli');
 
-/** The cache of this process: tests leave nothing in that of the user. */
+/** A temporary cache directory, so that tests do not write to the user's cache. */
 const cache = mkdtempSync(path.join(tmpdir(), 'netsplit-cache-'));
 process.on('exit', () => rmSync(cache, { recursive: true, force: true }));
 
@@ -25,11 +25,11 @@ export interface Run {
   readonly env?: Readonly<Record<string, string>>;
   /** User and group to run as. */
   readonly uid?: number;
-  /** Another one than that of this repository. */
+  /** The CLI script to run instead of this repository's `dist/cli.js`. */
   readonly bundle?: string;
 }
 
-/** Without the colours that the environment of the tests may ask for. */
+/** Returns the command's environment, without inherited variables that change colours or the output format. */
 function environmentOf({ env }: Run): NodeJS.ProcessEnv {
   const { NO_COLOR: _, FORCE_COLOR: __, GITHUB_ACTIONS: ___, ...inherited } = process.env;
   return { ...inherited, XDG_CACHE_HOME: cache, ...env };
@@ -43,23 +43,23 @@ export function start(args: readonly string[], run: Run): ChildProcess {
     cwd,
     env: environmentOf(run),
     ...(uid !== undefined && { uid, gid: uid }),
-    // One that hangs ends without a status.
+    // Kill a process that hangs. Its exit status is then null.
     timeout: 300_000,
     killSignal: 'SIGKILL',
   });
 }
 
-/** Runs `netsplit ARGS` to its end, as a process. */
+/** Runs `netsplit ARGS` in a child process, and waits for it to exit. */
 export async function asProcess(args: readonly string[], run: Run): Promise<Outcome> {
   const child = start(args, run);
   child.stdin?.end(run.input ?? '');
   return outcomeOf(child);
 }
 
-/** The commands that need more of a process than their `Host`: its signals, its streams or its environment. */
+/** Commands that cannot run in-process: they use signals, streams or environment variables that `Host` does not provide. */
 export const needProcess = ['race', 'drill', 'verify', 'lsp', 'mcp'];
 
-/** Runs `netsplit ARGS` to its end: as a call where that does the same, and otherwise as a process. */
+/** Runs `netsplit ARGS` to completion: in-process if that behaves the same, otherwise in a child process. */
 export async function netsplit(args: readonly string[], run: Run): Promise<Outcome> {
   const isCallable = !needProcess.includes(args[0] ?? '') || args[1] === '--help';
   if (!isCallable || run.uid !== undefined || run.bundle !== undefined) return asProcess(args, run);
@@ -67,13 +67,13 @@ export async function netsplit(args: readonly string[], run: Run): Promise<Outco
   return call(dispatch, args, { ...run, env: environmentOf(run) });
 }
 
-/** Calls a command without colours, with a cache in `cwd`. Notes have no `netsplit: `. */
+/** Runs a command in-process, without colours and with its cache in `cwd`. Notes on stderr lack the `netsplit: ` prefix. */
 export function inProcess(command: Command, args: readonly string[], cwd: string, isTTY = false): Promise<Outcome> {
   const env = { NO_COLOR: '1', XDG_CACHE_HOME: path.join(cwd, 'cache') };
   return call(command.run, args, { cwd, env, isTTY, noteText: (message) => `${message}\n` });
 }
 
-/** What a started process leaves. */
+/** Waits for the process to exit, and returns its status and output. */
 export async function outcomeOf(child: ChildProcess): Promise<Outcome> {
   const stdout: Buffer[] = [];
   const stderr: Buffer[] = [];
@@ -83,7 +83,7 @@ export async function outcomeOf(child: ChildProcess): Promise<Outcome> {
   return { status, stdout: Buffer.concat(stdout).toString(), stderr: Buffer.concat(stderr).toString() };
 }
 
-/** A new directory with these files, gone after the test. It is a repository of its own, so that nothing above it counts. */
+/** Creates a directory with these files, deleted after the test. An empty `.git` stops Netsplit from searching parent directories. */
 export function directory(t: TestContext, files: Readonly<Record<string, string | Buffer>>): string {
   const root = realpathSync(mkdtempSync(path.join(tmpdir(), 'netsplit-')));
   t.after(() => rmSync(root, { recursive: true, force: true }));
@@ -92,7 +92,7 @@ export function directory(t: TestContext, files: Readonly<Record<string, string 
   return root;
 }
 
-/** Runs git as somebody, whatever the machine is set up with. */
+/** Runs git with a fixed author, ignoring the machine's Git configuration. */
 export function git(cwd: string, ...args: readonly string[]): void {
   const env = { ...process.env, GIT_CONFIG_GLOBAL: '/dev/null', GIT_CONFIG_SYSTEM: '/dev/null' };
   execFileSync('git', ['-c', 'user.name=A', '-c', 'user.email=a@example.org', '-c', 'commit.gpgsign=false', ...args], {
@@ -112,7 +112,7 @@ export function repository(t: TestContext, files: Readonly<Record<string, string
   return cwd;
 }
 
-/** A copy of a fixture project, gone after the test. */
+/** Copies a fixture project to a directory that is deleted after the test. */
 export function fixture(t: TestContext, name: string): string {
   const root = directory(t, {});
   cpSync(path.join(fixtures, name), root, { recursive: true });
@@ -130,7 +130,10 @@ export function read(root: string, file: string): string {
   return readFileSync(path.join(root, file), 'utf8');
 }
 
-/** One finding of `clock-wall-elapsed`, at line 5, column 5, with a safe fix. The function has a name that others call by convention. */
+/**
+ * Source with one `clock-wall-elapsed` finding, at line 5, column 5, with a safe fix. The function has a conventional entry-point name,
+ * `run`.
+ */
 export const elapsed = `defmodule Elapsed do
   def run(work) do
     start = Time.utc_now()
@@ -144,7 +147,7 @@ export const elapsedFixed = elapsed
   .replace('Time.diff(Time.utc_now(), start)', 'System.monotonic_time(:second) - start')
   .replace('Time.utc_now()', 'System.monotonic_time(:second)');
 
-/** A warning where the project runs on Erlang/OTP 26 or later, of which only the project tells, and else information. */
+/** Source whose finding depends on project settings: it is a warning on Erlang/OTP 26 or later, and `info` otherwise. */
 export const late = `defmodule Late do
   def run(work) do
     start = System.os_time(:millisecond)
@@ -154,13 +157,13 @@ export const late = `defmodule Late do
 end
 `;
 
-/** Nothing to say about it. */
+/** Source without findings. */
 export const clean = `defmodule Clean do
   def one, do: 1
 end
 `;
 
-/** An Elixir file that begins a project: the nearest one upwards. */
+/** A minimal `mix.exs`. A file belongs to the project of the nearest `mix.exs` above it. */
 export const mix = `defmodule App.MixProject do
   use Mix.Project
 

@@ -1,4 +1,4 @@
-/** What docs/contributing/libraries.md promises, done in a copy of the repository. */
+/** Follows docs/contributing/libraries.md in a copy of the repository. */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { cpSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
@@ -16,7 +16,7 @@ test('one new file makes a library known to the rules, the review and the hover'
     cpSync(part, path.join(copy, part), { recursive: true });
   symlinkSync(path.resolve('node_modules'), path.join(copy, 'node_modules'), 'junction');
   cpSync('test/fixtures/new-library/acme.ts', path.join(copy, 'core/libraries/acme.ts'));
-  // It takes the place of an entry of `others.ts`, although it comes later in the list.
+  // This file must override an entry of `others.ts`, although it sorts after it.
   writeFileSync(
     path.join(copy, 'core/libraries/zeta.ts'),
     'export const packages = { rafted_value: { cluster: true } };\nexport const parts = [];\n',

@@ -1,4 +1,4 @@
-/** The package as npm gives it to its users. */
+/** Tests the tarball that `npm pack` produces. */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
@@ -13,7 +13,7 @@ after(() => rmSync(packs, { recursive: true, force: true }));
 
 let packing: ReturnType<typeof run> | undefined;
 
-/** Packs once for all tests. The bundles are built already, and other tests are using them. */
+/** Packs once for all tests. `--ignore-scripts` avoids rebuilding the bundles while other tests use them. */
 async function pack() {
   packing ??= run('npm', ['pack', '--ignore-scripts', '--json', '--pack-destination', packs], path.resolve('.'));
   const packed = await packing;
@@ -25,7 +25,7 @@ async function pack() {
   return { tarball: path.join(packs, filename), paths: files.map((file) => file.path) };
 }
 
-test('what npm packs can be installed without a network, and lints with npx', async (t) => {
+test('the npm tarball installs offline, and lints through npx', async (t) => {
   const root = directory(t, { 'lib/elapsed.ex': elapsed });
   const { tarball, paths } = await pack();
   for (const file of [
@@ -60,12 +60,12 @@ test('what npm packs can be installed without a network, and lints with npx', as
   assert.equal(others.length, 0);
   assert.deepEqual([finding.rule, finding.path], ['clock-wall-elapsed', 'lib/elapsed.ex']);
   assert.ok(readFileSync(new URL(finding.help), 'utf8').startsWith('# clock-wall-elapsed\n'));
-  // Its input ends at once, and without a word from an editor so does the server.
+  // Standard input is closed at once, so the server exits without output.
   const served = await netsplit('lsp', '--stdio');
   assert.deepEqual([served.stdout, served.stderr], ['', '']);
 });
 
-test('threads run from the package as npm installs it', async (t) => {
+test('--jobs works from the unpacked npm tarball', async (t) => {
   const cwd = directory(t, { 'a.ex': elapsed, 'b.ex': elapsed });
   execFileSync('tar', ['-xzf', (await pack()).tarball], { cwd });
   const outcome = await asProcess(['check', '--format', 'concise', '--jobs', '2', 'a.ex', 'b.ex'], {

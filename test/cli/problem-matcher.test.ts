@@ -1,4 +1,4 @@
-/** What editors read out of the lines that the command line prints. */
+/** Tests the VS Code problem matcher against the CLI's output. */
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import path from 'node:path';

@@ -1,4 +1,4 @@
-/** The line of progress, on a real terminal. */
+/** Tests the progress line in a pseudo-terminal. */
 import assert from 'node:assert/strict';
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
@@ -20,11 +20,13 @@ function inTerminal(args: string, cwd: string, TERM = 'xterm') {
   return { child, input: child.stdio[3] as Writable, outcome: outcomeOf(child) };
 }
 
-test('a long run shows one line, erases it before the report, and shows none where it is not wanted', { skip: !hasTerminal }, async (t) => {
+test('a long run shows a progress line and erases it, except with --no-progress, TERM=dumb or a pipe', {
+  skip: !hasTerminal,
+}, async (t) => {
   const cwd = directory(t, {});
   const check = inTerminal('check --stdin-filename a.ex -', cwd);
   const silent = [inTerminal('doctor - --no-progress', cwd), inTerminal('doctor -', cwd, 'dumb'), inTerminal('doctor - 2>&1 | cat', cwd)];
-  // More than a pipe holds: once it is written, they have started, and so have run longer than the next one.
+  // This exceeds the pipe buffer, so once it is written these processes have started, and will have run longer than the next one.
   await Promise.all([check, ...silent].map(({ input }) => new Promise((done) => input.write(`${' '.repeat(500_000)}\n`, done))));
   const doctor = inTerminal('doctor -', cwd);
   doctor.input.write('boot\n');
@@ -40,7 +42,7 @@ test('a long run shows one line, erases it before the report, and shows none whe
   for (const one of silent) assert.match((await drawn(one)).join('erased'), /^No known cause in this log.*\.\r\n$/);
 });
 
-test('the line waits for the first second, and fits the terminal', (t) => {
+test('the progress line appears after one second, and is truncated to the terminal width', (t) => {
   let now = 0;
   t.mock.method(performance, 'now', () => now);
   const written: string[] = [];

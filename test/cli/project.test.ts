@@ -11,7 +11,9 @@ const umbrella = `defmodule Umbrella.MixProject do
 end
 `;
 
-/** The severity of the finding in each file: an error where the project runs on an Erlang/OTP whose clock may be warped at any time. */
+/**
+ * Returns each file's finding severity. `otpDependentSource` is a warning only if its project's OTP version is found and allows time warps.
+ */
 async function severities(cwd: string, ...args: readonly string[]): Promise<Readonly<Record<string, string>>> {
   const { stdout, stderr } = await netsplit(['check', '--format', 'concise', ...args], { cwd });
   assert.doesNotMatch(stderr, /internal error|failed/);
@@ -19,7 +21,7 @@ async function severities(cwd: string, ...args: readonly string[]): Promise<Read
   return Object.fromEntries(lines.map((line) => /^(.+?):\d+:\d+: (\w+)\[/.exec(line)!.slice(1, 3)));
 }
 
-test('a file knows its project, even when it alone is linted', async (t) => {
+test("a file that is linted alone still gets its project's settings", async (t) => {
   const cwd = directory(t, { 'mix.exs': mix, '.tool-versions': 'erlang 27.1\n', 'lib/a.ex': late, 'lib/b.ex': clean });
   assert.deepEqual(await severities(cwd, 'lib/a.ex'), { 'lib/a.ex': 'warning' });
   assert.deepEqual(await severities(path.join(cwd, 'lib'), 'a.ex'), { 'a.ex': 'warning' });
@@ -30,14 +32,14 @@ test('a file without a mix.exs above it has no project', async (t) => {
   assert.deepEqual(await severities(cwd), { 'a.ex': 'info' });
 });
 
-test('without a repository, nothing counts that stands above the folder that is linted', async (t) => {
+test('without a repository, files above the linted folder are ignored', async (t) => {
   const cwd = directory(t, { 'mix.exs': mix, '.tool-versions': 'erlang 27.1\n', 'lib/a.ex': late });
   rmSync(path.join(cwd, '.git'), { recursive: true });
   assert.deepEqual(await severities(path.join(cwd, 'lib')), { 'a.ex': 'info' });
   assert.deepEqual(await severities(path.join(cwd, 'lib'), '..'), { 'a.ex': 'warning' });
 });
 
-test('the apps of an umbrella are one project; other projects below it are their own', async (t) => {
+test('umbrella apps share one project, but other nested projects are separate', async (t) => {
   const cwd = directory(t, {
     'mix.exs': umbrella,
     '.tool-versions': 'erlang 27.1\n',
@@ -51,7 +53,7 @@ test('the apps of an umbrella are one project; other projects below it are their
   assert.deepEqual(await severities(path.join(cwd, 'apps/one')), { 'lib/a.ex': 'warning' });
 });
 
-test('a nested project says nothing about the one around it', async (t) => {
+test("a nested project's settings do not affect the enclosing project", async (t) => {
   const cwd = directory(t, {
     'mix.exs': mix,
     'lib/a.ex': late,
@@ -62,7 +64,7 @@ test('a nested project says nothing about the one around it', async (t) => {
   assert.deepEqual(await severities(cwd), { 'lib/a.ex': 'info', 'examples/two/lib/a.ex': 'warning' });
 });
 
-test('several projects in one run', async (t) => {
+test('each of several projects in one run uses its own settings', async (t) => {
   const cwd = directory(t, {
     'old/mix.exs': mix,
     'old/lib/a.ex': late,
@@ -79,7 +81,7 @@ test('several projects in one run', async (t) => {
   });
 });
 
-test('a module in a file that is not linted is found by its name', async (t) => {
+test('calls are resolved into project files that are not being linted', async (t) => {
   const storage = `defmodule App.Storage do
   def get(key), do: Agent.get(__MODULE__, &Map.get(&1, key))
   def put(key, value), do: Agent.update(__MODULE__, &Map.put(&1, key, value))

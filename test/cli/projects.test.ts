@@ -17,7 +17,7 @@ interface Place {
 
 interface Expected {
   readonly why: string;
-  /** Another project, whose files are copied first: a fixed twin holds only the files that differ. */
+  /** A base project whose files are copied first, so that a fixed variant needs only the files that differ. */
   readonly extends?: string;
   /** A finding starts within two lines of one of these places. */
   readonly report?: readonly Place[];
@@ -25,7 +25,7 @@ interface Expected {
   readonly silent?: readonly Place[];
   /** Case-insensitive patterns that the text of `review --evidence` matches. */
   readonly reviewHas?: readonly string[];
-  /** Patterns that it does not match. */
+  /** Patterns that the review must not match. */
   readonly reviewLacks?: readonly string[];
 }
 

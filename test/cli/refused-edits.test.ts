@@ -1,4 +1,4 @@
-/** What a user sees of an edit that the gate refuses. No rule of ours has one, so the rule is made up. */
+/** Tests how edits rejected by the gate appear to the user. No real rule produces one, so this uses a stub rule. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { explainLine } from '../../cli/src/check/explain-line';

@@ -17,7 +17,7 @@ async function reviewed(cwd: string, ...args: readonly string[]): Promise<Review
   return JSON.parse(await review(cwd, '--format', 'json', ...args));
 }
 
-test('the example: its cluster, each part that is spread over nodes with its place, and what is found at it', async () => {
+test('review of examples/inventory finds the cluster, and the distributed components with their locations and findings', async () => {
   const { project, cluster, parts, clusterFindings } = await reviewed(repository, 'examples/inventory');
   assert.equal(project.name, 'inventory');
   assert.equal(cluster.evidence, 'signs');
@@ -48,7 +48,7 @@ test('the example: its cluster, each part that is spread over nodes with its pla
     assert.ok(kinds.includes(kind), kind);
 });
 
-test('the verdict and three things to do come first, then the cut and the five answers, in at most 450 words', async () => {
+test('a review has a verdict, three first actions, a partition table and five answers, in at most 450 words', async () => {
   const markdown = await review(repository, 'examples/inventory');
   assert.deepEqual(
     [...markdown.matchAll(/^## (.*)$/gm)].map(([, title]) => title),
@@ -75,7 +75,7 @@ test('the verdict and three things to do come first, then the cut and the five a
   assert.ok(markdown.split(/\s+/).length <= 450, markdown);
 });
 
-test('the evidence has every finding that check reports', async () => {
+test('review --evidence lists every finding that check reports', async () => {
   const markdown = await review(repository, '--evidence', 'examples/inventory');
   assert.match(markdown, /### `:ra` state machines\n\n.*- Minority side: Commands time out \(`\{:timeout, server_id\}`/s);
   const check = await netsplit(['check', '--format', 'json', '--fail-on', 'never', 'examples/inventory'], { cwd: repository });
@@ -89,7 +89,7 @@ test('the evidence has every finding that check reports', async () => {
   }
 });
 
-test('the example done right: the same parts, its size, and nothing to fix', async () => {
+test('review of examples/inventory-fixed finds the cluster size, and components without findings', async () => {
   const markdown = await review(repository, '--evidence', 'examples/inventory-fixed');
   assert.match(markdown, /5 nodes: if all vote, a majority is 3, and 2 can fail/);
   assert.match(markdown, /## Split-brain risk\n\nModerate: .*\n\n- Allows a holder on each side/);
@@ -102,7 +102,7 @@ test('the example done right: the same parts, its size, and nothing to fix', asy
   );
 });
 
-test('names from the project are text: no Markdown, no HTML, nothing that steers a terminal', async (t) => {
+test('review escapes Markdown, HTML and control characters in project names', async (t) => {
   const name = '</code><img src=x> [a](https://b.c) `*d*` | \u001b[31m';
   const cwd = directory(t, {
     'mix.exs': mix.replace('deps: []', 'deps: [{:libcluster, "~> 3.3"}]'),
@@ -122,7 +122,7 @@ end
   for (const kind of ['html', 'link', 'image', 'em']) assert.ok(!kinds.has(kind), `${kind}: ${markdown}`);
 });
 
-test('a project without a cluster: it says so, and what was looked for', async (t) => {
+test('review of a project without a cluster lists the signs it looked for', async (t) => {
   const markdown = await review(directory(t, { 'mix.exs': mix, 'lib/clean.ex': clean }), '--evidence');
   assert.match(
     markdown,
@@ -133,7 +133,7 @@ test('a project without a cluster: it says so, and what was looked for', async (
   assert.doesNotMatch(markdown, /In a partition|Do first/);
 });
 
-test('a package: whose cluster it is', async (t) => {
+test('review identifies a package meant for clustered applications', async (t) => {
   const cwd = directory(t, {
     'mix.exs': mix.replace('deps: []', 'deps: [], package: []'),
     'lib/watch.ex': 'defmodule Watch do\n  def watch, do: :net_kernel.monitor_nodes(true)\nend\n',
@@ -183,7 +183,7 @@ end
     'defmodule LeaderTest do\n  def name, do: GenServer.start_link(__MODULE__, [], name: {:global, :only_in_tests})\nend\n',
 };
 
-test('every kind of part is found with its place, and told by what the code decides', async (t) => {
+test('review locates each kind of component, and describes it according to its options', async (t) => {
   const cwd = directory(t, spread);
   const { cluster, parts } = await reviewed(cwd);
   const found = Object.fromEntries(
@@ -218,13 +218,13 @@ test('every kind of part is found with its place, and told by what the code deci
   );
 });
 
-test('a cookie is never shown', async (t) => {
+test('review never prints the cookie', async (t) => {
   const cwd = directory(t, spread);
   for (const format of ['markdown', 'json', 'mermaid']) assert.doesNotMatch(await review(cwd, '--format', format), /very-secret/);
   assert.match(await review(cwd, '--evidence'), /`-setcookie` \(`rel\/vm\.args\.eex:1`\)/);
 });
 
-test('the drawing has both sides, and an even split no majority', async (t) => {
+test('the Mermaid diagram shows both sides of a partition, with no majority in an even split', async (t) => {
   const drawing = await review(directory(t, spread), '--format', 'mermaid');
   assert.match(drawing, /^flowchart LR\n {2}subgraph majority\["app, 2 of 4 nodes, no majority"\]\n/);
   assert.match(drawing, /a\d+\["Horde supervisors with a quorum: keeps its children, starts none"\]/);
@@ -234,14 +234,14 @@ test('the drawing has both sides, and an even split no majority', async (t) => {
   assert.match(odd, /a\d+\[":ra state machines: available with [^"]+"\].*b\d+\[":ra state machines: unavailable without [^"]+"\]/s);
 });
 
-test('any path of a project stands for the whole of it, seen from anywhere', async (t) => {
+test('review covers the whole project when given a file or run in a subdirectory', async (t) => {
   const cwd = directory(t, spread);
   const whole = await review(cwd);
   assert.equal(await review(path.join(cwd, 'lib')), whole);
   assert.equal(await review(cwd, 'lib/app/leader.ex'), whole);
 });
 
-test('what cannot be reviewed: status 2, nothing on stdout, and why', async (t) => {
+test('review exits with 2 and an explanation for invalid paths or flags', async (t) => {
   const cwd = directory(t, { 'lib/a.ex': clean });
   const wrong: readonly (readonly [readonly string[], RegExp])[] = [
     [[], /no Mix project at the working directory: no `mix\.exs` in it or in a parent directory/],
@@ -259,7 +259,7 @@ test('what cannot be reviewed: status 2, nothing on stdout, and why', async (t) 
 
 const summaryOf = ({ answers }: Review, id: string): string => answers.find((answer) => answer.id === id)?.summary ?? '';
 
-test('`cluster` in the configuration decides whether it is reviewed as one', async (t) => {
+test('the `cluster` setting decides whether a project is reviewed as a cluster', async (t) => {
   const declared = (cluster: boolean, files: Readonly<Record<string, string>>) =>
     reviewed(directory(t, { ...files, '.netsplit.json': JSON.stringify({ cluster }) }));
   const yes = await declared(true, { 'mix.exs': mix, 'lib/clean.ex': clean });
@@ -267,7 +267,7 @@ test('`cluster` in the configuration decides whether it is reviewed as one', asy
   assert.match(summaryOf(await declared(false, spread), 'clustering-strategy'), /^Not reviewed as a cluster: .*"cluster": false/);
 });
 
-test('`dns_cluster` is listed, and is not said to connect nodes where nothing starts it', async () => {
+test('`dns_cluster` is listed, but not counted as running discovery if nothing starts it', async () => {
   const board = await reviewed(repository, 'examples/board');
   assert.deepEqual(
     [board.cluster.signs.map(({ what }) => what), board.cluster.libraries.map(({ name }) => name)],
@@ -276,7 +276,7 @@ test('`dns_cluster` is listed, and is not said to connect nodes where nothing st
   assert.match(summaryOf(board, 'clustering-strategy'), /^Possibly a cluster.*No running discovery was found/);
 });
 
-test('path dependencies: beside the project, through another one, with a computed path, and missing', async (t) => {
+test('path dependencies: transitive and computed paths are read, and missing ones are flagged', async (t) => {
   const project = (app: string, deps: string) => mix.replace('app: :app', `app: :${app}`).replace('deps: []', `deps: [${deps}]`);
   const cwd = directory(t, {
     'apps/shop/mix.exs': project(
@@ -300,7 +300,7 @@ test('path dependencies: beside the project, through another one, with a compute
   assert.match(summaryOf(result, 'split-brain-risk'), /^Unknown for `gone`/);
 });
 
-test('a dependency that is a path only under a condition is not missing', async (t) => {
+test('a conditional path dependency with a Git or Hex fallback is not reported as missing', async (t) => {
   const options = (other: string) => `if(path = System.get_env("DIR"), do: [path: path], else: ${other})`;
   const deps = `{:git, "~> 1.0", ${options('[github: "a/git"]')}}, {:hex, "~> 1.0", ${options('[]')}}, {:gone, ${options('[path: "../gone"]')}}`;
   const { scope } = await reviewed(directory(t, { 'mix.exs': mix.replace('deps: []', `deps: [${deps}]`) }), '.');
@@ -310,7 +310,7 @@ test('a dependency that is a path only under a condition is not missing', async 
   );
 });
 
-test('with the evidence, no place or finding is only counted', async () => {
+test('review --evidence lists all locations and findings instead of abbreviating them', async () => {
   const markdown = await review(repository, '--evidence', 'examples/inventory');
   assert.doesNotMatch(markdown, /, \d+ more\)/);
   const counts = [...markdown.matchAll(/^- (\d+) (?:more|informational) findings?\.\n((?: {2}- .*\n)*)/gm)];
@@ -318,7 +318,7 @@ test('with the evidence, no place or finding is only counted', async () => {
   for (const [, count, items = ''] of counts) assert.equal(items.trimEnd().split('\n').length, Number(count));
 });
 
-test('above the projects, the only one is reviewed and several are listed', async (t) => {
+test('from a parent directory, review picks the only project, or lists several', async (t) => {
   const one = { 'backend/mix.exs': mix, 'backend/test/fixtures/app/mix.exs': mix, 'deps/other/mix.exs': mix };
   const cwd = directory(t, one);
   const { status, stdout, stderr } = await netsplit(['review'], { cwd });
@@ -329,7 +329,7 @@ test('above the projects, the only one is reviewed and several are listed', asyn
   assert.match(several.stderr, /Pass one of them:\n {2}backend\n {2}services\/mail\n/);
 });
 
-test('a duration that is only logged is no failure mode', async (t) => {
+test('a wall-clock duration that is only logged is not listed as a failure mode', async (t) => {
   const timed = (use: string) =>
     `defmodule A do\n  def f do\n    start = Time.utc_now()\n    Node.connect(:a@b)\n    took = Time.diff(Time.utc_now(), start)\n    ${use}\n  end\nend\n`;
   const said = (use: string) => review(directory(t, { 'mix.exs': mix, 'lib/a.ex': timed(use) }), '--evidence');
@@ -345,7 +345,7 @@ const discovering = (deps = '') => ({
 });
 const gossip = 'import Config\nconfig :libcluster, topologies: [a: [strategy: Cluster.Strategy.Gossip]]\n';
 
-test('Distillery: a provided configuration is read, and no cookie is generated', async (t) => {
+test('Distillery: review reads config provider files, and does not assume a generated cookie', async (t) => {
   const files = {
     ...discovering(', {:distillery, "~> 2.0"}'),
     'rel/config.exs': 'set config_providers: providers()\n',
@@ -356,19 +356,19 @@ test('Distillery: a provided configuration is read, and no cookie is generated',
   assert.doesNotMatch(text, /each build generates/);
 });
 
-test('a task definition that jq fills in is read', async (t) => {
+test('review reads an ECS task definition written as a jq template', async (t) => {
   const task =
     '{"family": "app", "containerDefinitions": [{"name": "app", "secrets": [{"name": "RELEASE_COOKIE", "valueFrom": env.ARN}]}]}';
   assert.match(await review(directory(t, { ...discovering(), 'ecs/app.json.jq': task }), '--evidence'), /\| Cookie \| from a secret/);
 });
 
-test('a topology for development alone is something to confirm', async (t) => {
+test('review asks how nodes connect in production if only dev has a topology', async (t) => {
   const first = async (file: string) => (await reviewed(directory(t, { ...discovering(), [file]: gossip }))).actions[0]?.title ?? '';
   assert.match(await first('config/dev.exs'), /connect in production/);
   assert.doesNotMatch(await first('config/config.exs'), /connect in production/);
 });
 
-test('a missing RBAC role is something to confirm only beside the manifests', async (t) => {
+test('review asks about a missing RBAC role only if the project has Kubernetes manifests', async (t) => {
   const topology = 'strategy: Cluster.Strategy.Kubernetes, config: [kubernetes_selector: "app=app", kubernetes_node_basename: "app"]';
   const files = {
     ...discovering(),
@@ -383,7 +383,7 @@ test('a missing RBAC role is something to confirm only beside the manifests', as
   assert.match(await review(directory(t, { ...files, 'k8s/app.yaml': manifest })), /Confirm that an RBAC role/);
 });
 
-test('code that connects and calls nodes itself outranks the generated discovery and PubSub', async (t) => {
+test('review prioritises explicit Node.connect and RPC code over boilerplate DNSCluster and PubSub', async (t) => {
   const children = '[{DNSCluster, query: System.get_env("QUERY") || :ignore}, {Phoenix.PubSub, name: App.PubSub}]';
   const text = await review(
     directory(t, {
@@ -398,14 +398,14 @@ end\n`,
   assert.doesNotMatch(text, /confirm that discovery is on|Do first/);
 });
 
-test('an idle topology that no code reads is nothing to fix first', async (t) => {
+test('review ignores a missing option in a topology that no code reads', async (t) => {
   const files = { ...discovering(), 'config/config.exs': gossip.replace('Gossip', 'Epmd') };
   const own = files['lib/a.ex'].replace('Application.get_env(:libcluster, :topologies)', 'A.Peers.topologies()');
   assert.match(await review(directory(t, files)), /Missing libcluster option/);
   assert.doesNotMatch(await review(directory(t, { ...files, 'lib/a.ex': own })), /Missing libcluster option/);
 });
 
-test('an election that a finding calls unguarded is not listed as guarded too', async (t) => {
+test('review does not list an election as quorum-guarded if it has an election finding', async (t) => {
   const leader = `defmodule B do
   def ready?, do: length(Node.list()) + 1 > div(5, 2)
   def leader?, do: node() == Enum.min([node() | Node.list()])

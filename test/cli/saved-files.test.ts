@@ -47,7 +47,7 @@ test('--diff leaves a UTF-16 file out of the patch, and says so', async (t) => {
   assert.match(stderr, /a\.ex: left out of the patch, because a patch cannot be applied to a UTF-16 file/);
 });
 
-test('broken manifests and a broken lock file are named with place and cause', async (t) => {
+test('syntax errors in manifests and mix.lock are reported with their position', async (t) => {
   const cwd = directory(t, {
     'mix.exs': mix,
     'mix.lock': '%{\n<<<<<<< HEAD\n}\n',
@@ -60,12 +60,12 @@ test('broken manifests and a broken lock file are named with place and cause', a
     assert.ok(stderr.includes(`${place}: not fully checked: syntax error: `), `${place} in ${stderr}`);
 });
 
-test('a lock file that cannot be decoded is named', async (t) => {
+test('a mix.lock that is not UTF-8 is reported', async (t) => {
   const cwd = directory(t, { 'mix.exs': mix, 'mix.lock': Buffer.from('# café\n%{}\n', 'latin1') });
   assert.match((await netsplit(['check'], { cwd })).stderr, /mix\.lock: not read: not UTF-8 \(invalid byte on line 1\)/);
 });
 
-test('release-with-short-names goes by RELEASE_DISTRIBUTION, wherever it is set', async (t) => {
+test('release-with-short-names respects RELEASE_DISTRIBUTION from scripts and deployment manifests', async (t) => {
   const start = (child: string) =>
     `defmodule App.Application do\n  def start(_, _), do: Supervisor.start_link([${child}], strategy: :one_for_one)\nend\n`;
   const topology = start(

@@ -1,4 +1,7 @@
-/** What `check`, `doctor`, `race` and `drill` share. None of these cases runs Elixir: `drill` renders a history, and `race` stops at the mistake. */
+/**
+ * Tests the flags shared by `check`, `doctor`, `race` and `drill`. No test runs Elixir: `drill` renders a saved history, and `race` stops
+ * at a usage error.
+ */
 import assert from 'node:assert/strict';
 import { cpSync } from 'node:fs';
 import path from 'node:path';
@@ -23,7 +26,7 @@ function repository(t: TestContext): string {
   return cwd;
 }
 
-test('the shared flags and the exit statuses have one help text, but for the formats and the defaults', () => {
+test('help for shared flags and exit statuses is identical across commands, except for formats and defaults', () => {
   const [first, ...others] = names.map((name) => {
     const [section = ''] = /^Flags of check, doctor, race and drill:[\s\S]+^Exit status: .+\n\nExamples:/m.exec(commands[name]!.help) ?? [];
     return section.replace(', events', '').replace(/\(default: (?:pretty.*|warning|info)\)/g, '');
@@ -32,7 +35,7 @@ test('the shared flags and the exit statuses have one help text, but for the for
   for (const other of others) assert.equal(other, first);
 });
 
-test('the same mistake gets the same error, exit status 2 and no report', async (t) => {
+test('all commands reject the same usage errors with the same message and status 2', async (t) => {
   const cwd = repository(t);
   const mistakes: readonly (readonly [string, RegExp, (readonly string[])?])[] = [
     ['--fromat json', /^unknown flag `--fromat`\. Did you mean `--format`\?$/],
@@ -60,7 +63,7 @@ test('the same mistake gets the same error, exit status 2 and no report', async 
     ['none', /^`none`: does not exist\.$/],
     ['--project none', /^`none`: does not exist\.$/],
     ['--project empty', /^there is no Mix project at `empty`: .+ Pass the directory of one\.$/, ['doctor', 'race', 'drill']],
-    // The directory of a project names it: these get as far as its files.
+    // A project directory is a valid argument, so this fails only when looking for race files.
     ['app', /^there are no race files \(\*\.race\.exs\) in test\/netsplit\./, ['race']],
   ];
   for (const [args, message, concerned = names] of mistakes) {
@@ -109,7 +112,7 @@ for (const { name, args, rule, place } of reports) {
   });
 }
 
-test('one baseline serves all commands: each replaces only its own entries, and misses none of the others', async (t) => {
+test('commands can share a baseline: each rewrites only its own entries, and does not report the others as stale', async (t) => {
   const cwd = repository(t);
   const entry = (rule: string) => ({ rule, path: 'app/lib/elapsed.ex', fingerprint: rule });
   write(cwd, { 'known.json': JSON.stringify({ version: 1, findings: ['race-call-fails', 'no-such-rule'].map(entry) }) });
@@ -136,7 +139,7 @@ test('one baseline serves all commands: each replaces only its own entries, and 
   assert.match((await run('doctor', 'app.log --write-baseline known.json', cwd)).stderr, /^1 finding written to `known\.json`\.\n/);
 });
 
-test('no rule of `check` has the id of a cause of `doctor`, or a baseline could not tell them apart', () => {
+test('`check` rule ids do not collide with ids of other commands, which share the baseline', () => {
   assert.deepEqual(
     [...rules, ...retiredRules].map(({ id }) => id).filter((id) => commandOfRule(id) !== 'check'),
     [],

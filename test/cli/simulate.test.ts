@@ -6,7 +6,7 @@ import { directory, netsplit, write } from './netsplit';
 
 const [, documented = ''] = /## Scenario files[\s\S]*?```yaml\n([^`]+)```/.exec(readFileSync('docs/formats.md', 'utf8')) ?? [];
 
-test('a story is picked for a way', async (t) => {
+test('--story selects the fault that a component is simulated with', async (t) => {
   const cwd = directory(t, {});
   const run = async (...args: readonly string[]) => (await netsplit(['simulate', ...args], { cwd })).stdout;
   assert.match(
@@ -55,7 +55,7 @@ test('the scenario of any JSON output runs again with the same result', async (t
   assert.match((await netsplit(['simulate', '--presets'], { cwd })).stdout, /^majority-split +Majority and minority\./);
 });
 
-test('a bad file or flag is refused, with the place', async (t) => {
+test('simulate rejects invalid flags, and locates errors in a scenario file', async (t) => {
   const cwd = directory(t, { 'bad.yaml': 'protocol: raft\nnodes: 3\nsteps:\n  - { at: 1, do: drift, node: n7, rate: 2 }\n' });
   for (const [args, message] of [
     ['--scenario bad.yaml', /bad\.yaml:4:\d+: steps\[0\]\.node: expected one of n1, n2, n3, found "n7"/],

@@ -1,4 +1,4 @@
-/** Projects that somebody else made, who may mean harm or just be careless: nothing hangs, nothing is run, nothing outside is touched. */
+/** Tests on untrusted or malformed projects: Netsplit must not hang, run their code, or touch files outside them. */
 import assert from 'node:assert/strict';
 import { execFileSync, spawnSync } from 'node:child_process';
 import { readdirSync, symlinkSync } from 'node:fs';
@@ -9,7 +9,7 @@ import { asProcess, bundle, clean, directory, elapsed, elapsedFixed, mix, netspl
 
 const isWindows = process.platform === 'win32';
 
-test('devices and pipes are not read, whatever they are called', { skip: isWindows }, async (t) => {
+test('symlinks to devices and named pipes are not read', { skip: isWindows }, async (t) => {
   const names = [
     'mix.exs',
     'mix.lock',
@@ -64,10 +64,10 @@ test('nothing is written through a link that leads out of the project', { skip: 
   assert.match(read(cwd, 'a.ex'), /^\{\n {2}"version": 1,/);
 });
 
-test('a report or baseline that cannot be written whole leaves the one that is there', { skip: isWindows }, (t) => {
+test('a failed write leaves the existing report or baseline intact', { skip: isWindows }, (t) => {
   const cwd = directory(t, { 'a.ex': elapsed, 'old.json': 'old' });
   for (const args of ['--write-baseline old.json', '--output-file sarif:old.json']) {
-    // No file may get any content, as on a full disk.
+    // A file size limit of 0 simulates a full disk.
     const command = `ulimit -f 0; exec "${process.execPath}" "${bundle}" check ${args}`;
     const { status, stderr } = spawnSync('sh', ['-c', command], { cwd, encoding: 'utf8' });
     assert.equal(status, 2, stderr);
@@ -77,7 +77,7 @@ test('a report or baseline that cannot be written whole leaves the one that is t
   }
 });
 
-test('--fix takes away what a killed run has left, and leaves what another one is writing', async (t) => {
+test('--fix deletes temporary files of dead runs, and keeps those of running ones', async (t) => {
   const { pid: ended } = spawnSync(process.execPath, ['--version']);
   const cwd = directory(t, { 'a.ex': elapsed });
   write(cwd, { [`.netsplit-${ended}.tmp`]: 'half', [`.netsplit-${process.pid}.tmp`]: 'half' });
@@ -86,7 +86,7 @@ test('--fix takes away what a killed run has left, and leaves what another one i
   assert.deepEqual(readdirSync(cwd).sort(), ['.git', `.netsplit-${process.pid}.tmp`, 'a.ex']);
 });
 
-test('a manifest is read however long its lines are, and YAML that is not read is named', async (t) => {
+test('manifests with very long lines are linted, and oversized YAML is reported as skipped', async (t) => {
   const cwd = directory(t, {
     'mix.exs': mix,
     Dockerfile: `FROM elixir:1.15\nRUN echo ${'a'.repeat(300_000)}\nENV RELEASE_COOKIE=monster\n`,
@@ -99,7 +99,7 @@ test('a manifest is read however long its lines are, and YAML that is not read i
   assert.doesNotMatch(stderr, /api\.yaml/);
 });
 
-test('texts that patterns would go back and forth over are linted like others', async (t) => {
+test('inputs that could cause catastrophic regex backtracking are linted normally', async (t) => {
   const long = `${'a'.repeat(200)}.ex`;
   const deep = 'a/'.repeat(40);
   const cwd = directory(t, {
@@ -121,11 +121,11 @@ test('texts that patterns would go back and forth over are linted like others', 
   assert.match(stdout, new RegExp(`^lib/${long}:5:5: warning\\[clock-wall-elapsed\\][^\\n]*\\n$`));
 });
 
-/** What would name a terminal's window, and be an image and a link in Markdown. */
+/** A name with an HTML image, a Markdown link, and the escape sequence that sets a terminal's title. */
 const evil = 'a`<img/src=x>[b](c)\u001b]0;d\u0007';
 const withName = (text: string) => text.replace('    work.()\n', `$&    # netsplit:disable-for-next-line ${evil} -- why\n`);
 
-test('names from the code are text in every output that people read', async (t) => {
+test('names from the code are escaped in pretty, concise, GitHub and Markdown output', async (t) => {
   const cwd = directory(t, { 'a.ex': withName(elapsed), '::error::b.ex': elapsed });
   for (const format of ['pretty', 'concise', 'github', 'markdown']) {
     const { stdout } = await netsplit(['check', '--format', format], { cwd });
@@ -138,7 +138,7 @@ test('names from the code are text in every output that people read', async (t) 
 
 const hasTerminal = process.platform === 'linux' && spawnSync('script', ['--version']).status === 0;
 
-test('--diff steers no terminal, and what it writes elsewhere is the exact patch', { skip: !hasTerminal }, async (t) => {
+test('--diff escapes control characters in a terminal, and omits such files from a piped patch', { skip: !hasTerminal }, async (t) => {
   const cwd = directory(t, { 'a.ex': withName(elapsed) });
   const { stdout } = spawnSync('script', ['-qec', `'${process.execPath}' '${bundle}' check --diff`, '/dev/null'], {
     cwd,

@@ -1,4 +1,4 @@
-/** Suggestions on the command line, and when a finding is lowered. */
+/** Tests suggestions in the CLI, and the lowering of severities in projects without a cluster. */
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
@@ -19,7 +19,7 @@ async function findingsIn(t: TestContext, files: Record<string, string>) {
   return JSON.parse(stdout).findings;
 }
 
-test('--fix never applies a template, and the long format has its caveat but no diff', async (t) => {
+test('--fix never applies a template, and pretty output shows its caveat but no diff', async (t) => {
   const cwd = directory(t, { 'counter.ex': counter });
   const { status, stdout } = await netsplit(['check', '--fix', '--unsafe-fixes', '--format', 'pretty'], { cwd });
   assert.equal(status, 1);
@@ -38,7 +38,7 @@ test('JSON has each suggestion with its tab stops, and no fix', async (t) => {
   assert.deepEqual([file, newText.slice(tabStops[0].start, tabStops[0].end)], ['lib/counter.ex', 'compare_and_set']);
 });
 
-test('a fix that would leave too long a line is a suggestion that breaks the line', async (t) => {
+test('a fix that would exceed the line length becomes a suggestion that wraps the line', async (t) => {
   const line = `    length(${'v'.repeat(57)}) >= div(length(members), 2)`;
   const [{ fix, suggestions }] = await findingsIn(t, { 'lib/b.ex': `defmodule B do\n  def won_vote?(members) do\n${line}\n  end\nend\n` });
   assert.equal(fix, undefined);
@@ -84,7 +84,7 @@ test('the four classic bugs are errors or warnings in an application that does n
   );
 });
 
-test('`cluster` that is no boolean is an error with its place', async (t) => {
+test('a non-boolean `cluster` setting is reported with its position', async (t) => {
   const cwd = directory(t, { ...application, '.netsplit.json': '{ "cluster": "yes" }' });
   const { status, stderr } = await netsplit(['check'], { cwd });
   assert.equal(status, 2);
@@ -108,7 +108,7 @@ test('--apply-suggestion writes the chosen suggestion, with the line ends of the
   }
 });
 
-test('--apply-suggestion writes nothing where it cannot tell what is meant', async (t) => {
+test('--apply-suggestion writes nothing for an invalid location, choice or flag combination', async (t) => {
   const cwd = directory(t, { 'counter.ex': counter });
   const mistakes: readonly (readonly [string, RegExp])[] = [
     ['counter.ex:1', /no finding at counter\.ex:1 has a fix or a suggestion\. Lines of this file that have one: \d/],
@@ -126,7 +126,7 @@ test('--apply-suggestion writes nothing where it cannot tell what is meant', asy
   assert.equal(readFileSync(path.join(cwd, 'counter.ex'), 'utf8'), counter);
 });
 
-test('--apply-suggestion names the remedy of a finding without an edit', async (t) => {
+test('--apply-suggestion gives advice for a finding without an edit', async (t) => {
   const cwd = directory(t, { 'a.ex': 'defmodule A do\n  def evict(node), do: Node.disconnect(node)\nend\n' });
   const { status, stderr } = await netsplit(['check', '--apply-suggestion', 'a.ex:2'], { cwd });
   assert.equal(status, 2);

@@ -1,4 +1,4 @@
-/** What `netsplit drill --from-tests` makes of a result of the lab, and what `check` and the review make of its comment. */
+/** Tests how `netsplit drill --from-tests` reports lab results, and how `check` and `review` treat its disable comment. */
 import assert from 'node:assert/strict';
 import test, { type TestContext } from 'node:test';
 import { twoNodesAnswer } from '../../cli/src/assistant/two-nodes-answer';
@@ -63,7 +63,7 @@ test('each kind of drill replaces only its own entries of a baseline', async (t)
   assert.doesNotMatch(read(root, 'known.json'), /drill-state-on-one-node/);
 });
 
-test('a failure has its steps by node, its remedy, a line for each store, the verdict and the next command', async (t) => {
+test("a failure report shows steps by node, advice, each store's result, the verdict and the next command", async (t) => {
   const { status, stdout } = await report(directory(t, files), { failures: [codes], stores: [passed] });
   assert.equal(status, 1);
   assert.equal(
@@ -103,7 +103,7 @@ test('every format has the finding, and a baseline hides it without calling that
   assert.match(stdout, /known {2}the ETS table :codes.*\nNo new failure/s);
 });
 
-test('a run that crossed nothing is no pass, and groups the tests that showed nothing', async (t) => {
+test('a run in which no store was used across nodes is not called a pass, and groups failing tests by reason', async (t) => {
   const failing = ['no Redis\nstack', 'no Redis', 'a', 'b', 'c'].map((reason) => ({ ...codes.test, reason }));
   const inconclusive = [{ ...codes.test, reason: 'it exits' }];
   const stores = [{ ...codes.store, status: 'not-crossed' as const }];
@@ -116,7 +116,7 @@ test('a run that crossed nothing is no pass, and groups the tests that showed no
   assert.doesNotMatch(stdout, /pass|\b0\b/);
 });
 
-test('a stopped run cannot tell, unless it has a finding or its time ran out after a pass', async (t) => {
+test('a stopped run exits with 2, unless it has a finding or ran out of time after a pass', async (t) => {
   const root = directory(t, files);
   for (const [why, result, expected] of [
     ['time-budget', { stores: [passed] }, 0],
@@ -141,7 +141,7 @@ test('flags that do not apply are refused before anything runs', async (t) => {
     assert.match(await inProcess(drill, args.split(' '), root).then(({ stderr }) => stderr, String), expected);
 });
 
-test('the edit of check is offered, and once it is proven, printed or written', async (t) => {
+test('an edit from check is offered, and once proven is printed by --diff or written by --fix', async (t) => {
   const root = directory(t, files);
   assert.match((await report(root, { failures: [codes, plans] })).stdout, /--fix` tries an edit for the ETS table :plans/);
   const [edit = assert.fail()] = await editsFor(plans, root, new Map(), assert.fail);
@@ -156,7 +156,7 @@ test('the edit of check is offered, and once it is proven, printed or written', 
   assert.equal(JSON.parse(read(root, 'out.json')).fixed[0].twoNodes.fix.status, 'proven');
 });
 
-test('a comment at the write or at the declaration says that a store is local on purpose', async (t) => {
+test('a disable comment at the write or the declaration marks a store as intentionally local', async (t) => {
   for (const [root, failure] of [
     [commented(t, 'lib/codes.ex', 'def issue'), { ...codes, place: at('codes', 3) }],
     [commented(t, 'lib/shop.ex', ':ets.new'), { ...codes, store: { ...codes.store, declared: at('shop', 4) } }],
@@ -167,7 +167,7 @@ test('a comment at the write or at the declaration says that a store is local on
   }
 });
 
-test('check and the review honour it, for that store only', async (t) => {
+test('check and review respect the intentionally-local comment, for that store only', async (t) => {
   const check = async (cwd: string) => (await netsplit(['check', '--format=concise'], { cwd })).stdout;
   assert.match(await check(commented(t, 'lib/shop.ex', ':ets.new')), /cache-cleared-on-one-node/);
   const declared = commented(t, 'lib/plans.ex', 'def setup', { '.netsplit.json': '{ "cluster": true }' });
@@ -182,7 +182,7 @@ test('check and the review honour it, for that store only', async (t) => {
   assert.deepEqual(stdout.match(/Local on purpose[^"]*|cache-cleared/g), ['Local on purpose: sticky sessions']);
 });
 
-test('a pass says that it tried no partition', async (t) => {
+test('a passing run notes that no partition was tested', async (t) => {
   const { stdout } = await report(directory(t, files), { stores: [passed] });
   assert.match(stdout, /1 store passed.*\nNo partition was tried: `netsplit drill --scenario cut`.*what a deploy loses\.\n$/);
 });

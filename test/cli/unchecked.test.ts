@@ -1,4 +1,4 @@
-/** "No findings" is said only of files that were understood. */
+/** Tests that files which could not be fully analysed are reported, rather than counted as clean. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { asProcess, clean, directory, elapsed, mix, netsplit } from './netsplit';
@@ -6,7 +6,7 @@ import { asProcess, clean, directory, elapsed, mix, netsplit } from './netsplit'
 const missingQuote = 'defmodule Vote do\n  @moduledoc "Votes.\n  def name, do: "vote"\nend\n';
 const quoteCause = 'syntax error: `"` has no closing `"`';
 
-test('a syntax error is named with its place, in every report, also from the cache', async (t) => {
+test('a syntax error is reported with its position in text, JSON, Markdown and review, also when cached', async (t) => {
   const cwd = directory(t, { 'mix.exs': mix, 'lib/vote.ex': missingQuote });
   const stderr = `netsplit: lib/vote.ex:2:14: not fully checked: ${quoteCause}\nnetsplit: No findings in 1 file (1 file not fully checked).\n`;
   for (const _ of ['cold', 'cached']) assert.deepEqual(await netsplit(['check'], { cwd }), { status: 0, stdout: '', stderr });
@@ -51,7 +51,7 @@ test('a trailing comma in a map update is valid', async (t) => {
   assert.equal((await netsplit(['check'], { cwd })).stderr, 'netsplit: No findings in 1 file.\n');
 });
 
-test('an EEx template is neither blamed nor counted', async (t) => {
+test('an EEx template is not reported as a syntax error or counted as a file', async (t) => {
   const cwd = directory(t, {
     'mix.exs': mix,
     'priv/templates/a.ex': 'defmodule <%= @name %> do\n<%= if @a do %>\n  use A\n<% end %>\nend\n',
@@ -59,7 +59,7 @@ test('an EEx template is neither blamed nor counted', async (t) => {
   assert.equal((await netsplit(['check'], { cwd })).stderr, 'netsplit: No findings in 1 file (1 template not counted).\n');
 });
 
-test('files at and past the limits, with a heap of 256 MB', async (t) => {
+test('files over the size or nesting limits are reported as unchecked, within a 256 MB heap', async (t) => {
   const nested = (open: string, close: string, depth: number) => `${open.repeat(depth)}Node.list()${close.repeat(depth)}\n`;
   const cwd = directory(t, {
     'blocks.ex': nested('if a do\n', '\nend', 20_000),

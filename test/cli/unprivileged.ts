@@ -1,4 +1,4 @@
-/** Runs the build as a user for whom file permissions count: root may read and write everything. */
+/** Runs the built CLI as a non-root user, since root bypasses file permissions. */
 import { chmodSync, cpSync, mkdtempSync, readdirSync, realpathSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
@@ -6,7 +6,7 @@ import path from 'node:path';
 /** Options for `netsplit()`: the user `nobody` where the tests run as root, else the current user. */
 export const nobody = process.getuid?.() === 0 ? { uid: 65534 } : {};
 
-// The files that tests write have to be readable for that user.
+// Files written by tests must be readable by `nobody`.
 process.umask(0o022);
 
 const commands = new Map<string, { node: string; script: string }>();

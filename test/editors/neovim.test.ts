@@ -1,4 +1,4 @@
-/** A real Neovim with the configuration of docs/editors.md, on the project of the examples. */
+/** Runs a real Neovim with the configuration from docs/editors.md. */
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -10,7 +10,7 @@ import { shapes, shapesProject } from '../support/edit-shapes';
 
 const rule = 'quorum-half-is-not-majority';
 
-/** What Neovim saw, as `drive` writes it down. */
+/** The observations that `walkthroughScript` records. */
 interface Seen {
   readonly client: { readonly name: string; readonly root: string };
   readonly diagnostics: readonly {
@@ -28,7 +28,7 @@ interface Seen {
   readonly simulation: readonly string[];
 }
 
-/** What a driver has to take steps as a person would, each after the event that it waits for. */
+/** Lua helpers for the driver scripts, which run as coroutines and wait for an event before each step. */
 const steps = `
 local seen = {}
 local step
@@ -67,7 +67,7 @@ local function choose(title)
 end
 `;
 
-/** Steps through the file, and writes down what there was to see. */
+/** A Lua script that exercises diagnostics, hover and code actions, and records the results. */
 const drive = `${steps}
 step = coroutine.create(function()
   local source = vim.api.nvim_get_current_buf()
@@ -107,7 +107,7 @@ end)
 resume()
 `;
 
-/** Takes a suggestion in each of the files in `PLACES`, and saves. */
+/** A Lua script that applies a suggestion in each file listed in `PLACES`, and saves it. */
 const takeAll = `${steps}
 vim.o.fixendofline = false
 vim.lsp.handlers["window/showMessage"] = function(_, message) table.insert(seen, message.message) end
@@ -136,7 +136,7 @@ function configuration(): string {
   return blocks[0]?.[1] ?? '';
 }
 
-/** Runs a driver in a project, with a home of its own and the command `netsplit`. Returns what it wrote down. */
+/** Runs a Lua script in headless Neovim, with a temporary home and `netsplit` on the PATH. Returns the JSON that the script wrote. */
 async function inNeovim<Result>(t: TestContext, project: string, file: string, lua: string, env: NodeJS.ProcessEnv): Promise<Result> {
   const home = directory(t, {});
   const [init, driver, output] = ['init.lua', 'drive.lua', 'seen.json'].map((name) => path.join(home, name)) as [string, string, string];
@@ -198,7 +198,7 @@ test('Neovim, configured as the documentation says, shows findings, explains the
   assert.ok(!seen.left.includes(rule));
 });
 
-test('suggestions of each shape give the bytes that the command line gives, and their caveats are shown', async (t) => {
+test("suggestions applied in Neovim match the CLI's result byte for byte, and their caveats are shown", async (t) => {
   const [project, copy] = [directory(t, shapesProject), directory(t, shapesProject)];
   const places = Object.values(shapes).filter(({ file }) => file.endsWith('.ex'));
   for (const { file, at } of places) {

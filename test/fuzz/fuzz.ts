@@ -1,8 +1,9 @@
-// npm run fuzz [-- SECONDS|PATH…]: changes real code at random, and looks for what throws, hangs or grows. npm run fuzz -- --seed N PATH… does
-// one change again. Each run changes something else; CI makes the same changes on any machine, so that only a commit can break it.
+// npm run fuzz [-- SECONDS|PATH…]: mutates real code at random, and looks for exceptions, hangs and oversized IR.
+// npm run fuzz -- --seed N PATH…: replays one input.
+// Local runs start at a random seed. CI uses fixed seeds, so that only a commit can make it fail.
 /**
- * Texts of rules' examples, `examples/` and the folders that are named are changed at random, and everything that reads
- * code reads them. One thread works and says what it begins; the other waits, and so knows where it hangs. Each change has a seed.
+ * The inputs are the rules' examples, `examples/` and the given folders. Each seed yields one mutated text, which is lowered, linted and
+ * reviewed. A worker thread does this and announces each input, so that the main thread knows which one hangs.
  */
 
 import { mkdirSync, writeFileSync } from 'node:fs';
@@ -22,21 +23,21 @@ import { casesOf } from '../support/rule-cases';
 interface Work {
   readonly paths: readonly string[];
   readonly first: number;
-  /** How many seeds from the first one on; absent: until it is ended. */
+  /** The number of seeds to try, starting at `first`. If undefined, the worker runs until it is terminated. */
   readonly count?: number;
 }
 
-/** Without a defect: the work on a seed begins, or, with its text, the reading does. */
+/** A message from the worker. Without `defect` it reports progress: mutation starts (no `text`), or analysis starts (with `text`). */
 type Report = { readonly seed: number; readonly defect?: string; readonly text?: string };
 
-/** Seconds after which a text of at most `longest` is taken to hang. */
+/** An input counts as a hang if the worker sends no message for this long. */
 const patience = 60;
 const textsInCi = 60;
 const longest = 200_000;
-/** Below this length no rule may run out of steps; above it that is what the steps are for. */
+/** A rule that exhausts its step budget on a text shorter than this has a defect. On longer texts that is expected. */
 const ordinary = 50_000;
 
-/** Returns the exit status: 1 where something was found. */
+/** Returns the exit status: 1 if a defect was found. */
 async function fuzz(args: readonly string[]): Promise<number> {
   const at = args.indexOf('--seed');
   const seed = at < 0 ? undefined : Number(args[at + 1]);
@@ -59,7 +60,7 @@ async function fuzz(args: readonly string[]): Promise<number> {
     };
     worker.on('message', (report: Report) => {
       const begins = report.text === undefined;
-      // It ends between two texts, or one that hangs would count as read.
+      // Stop only between inputs. Otherwise an input that hangs at the deadline would count as passed.
       if (begins && performance.now() > deadline) return end();
       clearTimeout(waiting);
       waiting = setTimeout(end, patience * 1000, 'hangs');
@@ -94,13 +95,13 @@ async function run({ paths, first, count = Number.POSITIVE_INFINITY }: Work): Pr
   for (let seed = first; seed < first + count; seed++) {
     parentPort?.postMessage({ seed } satisfies Report);
     const text = changed(texts, seed, extract);
-    // A seed means another text once an example changes, and a thread that hangs sends nothing more.
+    // Send the text before analysing it: a hung worker cannot send it later, and the seed stops reproducing it once an example changes.
     parentPort?.postMessage({ seed, text } satisfies Report);
     for (const defect of defectsOf(text, extract)) parentPort?.postMessage({ seed, defect, text } satisfies Report);
   }
 }
 
-/** What a person leaves behind while typing, and what grows where values are followed. */
+/** Fragments to insert: half-typed syntax, and code that can blow up the data-flow analysis. */
 const pieces =
   'if |case |with |fn x -> |do\n|end\n|end)|(|)|[|]|{|}|%{|"|"""\n|#{|&|\\\\|\n|x = x + x\n| = |, | |> |4_000_000_000_000|:rpc.call(|defmodule A do\n|@a '.split(
     '|',
@@ -147,7 +148,10 @@ function changed(texts: readonly string[], seed: number, extract: Extract): stri
 
 const mix = 'defmodule Shop.MixProject do\n  use Mix.Project\n  def project, do: [app: :shop, deps: [{:horde, "~> 0.9"}]]\nend\n';
 
-/** What throws or grows: the first line of an error with its place, so that one defect is told once. */
+/**
+ * Analyses the text, and returns its defects: exceptions or oversized IR. An error is identified by its message and top stack frame, for
+ * deduplication.
+ */
 function defectsOf(text: string, extract: Extract): readonly string[] {
   try {
     const file = extract('lib/shop/a.ex', text);

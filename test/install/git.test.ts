@@ -1,4 +1,7 @@
-/** `npm install git+file://…` outside the checkout. npm builds the package in a clone of its own, with packages from its registry. */
+/**
+ * Tests `npm install git+file://…` outside the checkout. npm clones the repository and builds the package with dependencies from the
+ * registry.
+ */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { cpSync, existsSync, lstatSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -9,13 +12,13 @@ import { pathToFileURL } from 'node:url';
 import { directory, elapsed, git, type Outcome } from '../cli/netsplit';
 import { run } from '../cli/npm';
 
-/** Large tools that the build does not load, and of which `npm ci` shows that they install. */
+/** Large dev dependencies that the build does not need. They are left out here, since `npm ci` already checks that they install. */
 const unusedTools = /^(?:@biomejs|@microsoft|@types|@vscode)\/|^(?:axe-core|mocha|playwright-core|tm-grammars|typescript)$/;
 
 const snapshot = mkdtempSync(path.join(tmpdir(), 'netsplit-snapshot-'));
 after(() => rmSync(snapshot, { recursive: true, force: true }));
 
-/** Commits the files of the working tree, so that changes count before they are committed. Tests are no part of the package. */
+/** Commits the working tree to a snapshot repository, so that uncommitted changes are tested too. `test/` is not part of the package. */
 before(async () => {
   const listed = execFileSync('git', ['ls-files', '-z', '--cached', '--others', '--exclude-standard', ':!test'], { encoding: 'utf8' });
   for (const file of listed.split('\0')) if (existsSync(file) && lstatSync(file).isFile()) cpSync(file, path.join(snapshot, file));
@@ -24,7 +27,7 @@ before(async () => {
   for (const name of Object.keys(manifest.devDependencies)) if (unusedTools.test(name)) delete manifest.devDependencies[name];
   writeFileSync(path.join(snapshot, 'package.json'), JSON.stringify(manifest));
 
-  // With its address, npm takes a package from its cache. Without, it first reads the list of all its versions.
+  // With a `resolved` URL, npm takes a package from its cache. Without one, it first fetches the package's version list.
   const registry = (await run('npm', ['config', 'get', 'registry'], snapshot)).stdout.trim().replace(/\/$/, '');
   const lock = JSON.parse(readFileSync('package-lock.json', 'utf8'));
   for (const [folder, entry] of Object.entries<{ name?: string; version: string; resolved?: string }>(lock.packages)) {
@@ -40,7 +43,7 @@ before(async () => {
   git(snapshot, 'repack', '-adq', '--window=0');
 });
 
-/** A repository that the test may remove. */
+/** Returns a bare clone of the snapshot, which the test may delete. */
 function repository(t: TestContext): string {
   const root = path.join(directory(t, {}), 'netsplit');
   git(snapshot, 'clone', '-q', '--bare', '.', root);

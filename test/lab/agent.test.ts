@@ -14,20 +14,20 @@ function succeeds(program: string, args: readonly string[], env = {}): string {
 
 const build = temporaryDirectory();
 
-test('it is formatted and compiles without warnings', () => {
+test('the agent is formatted and compiles without warnings', () => {
   succeeds('mix', ['do', 'compile', '--warnings-as-errors', '+', 'format', '--check-formatted'], { MIX_BUILD_PATH: build });
 });
 
 const ungated = (compiled: string, env = {}) =>
   succeeds('elixir', ['-pa', path.join(compiled, 'lib/netsplit/ebin'), path.resolve('test/lab/ungated.exs')], env);
 
-test("the fence knows every function of OTP's sockets and files", () => assert.equal(ungated(build), '[]\n'));
+test('the fence accounts for every OTP socket and file function', () => assert.equal(ungated(build), '[]\n'));
 
 test('Dialyzer finds nothing', () => {
   succeeds('elixir', [path.resolve('test/lab/dialyze.exs'), path.join(build, 'lib/netsplit/ebin'), path.resolve('out/test/plt')]);
 });
 
-test('it compiles without warnings on a recent Elixir', { skip: skipRecent }, () => {
+test('the agent compiles without warnings on a recent Elixir', { skip: skipRecent }, () => {
   const env = { PATH: recentPath, MIX_BUILD_PATH: temporaryDirectory() };
   assert.match(succeeds('mix', ['do', 'compile', '--warnings-as-errors', '+', 'run', '-e', 'IO.puts(System.version())'], env), /^1\.19\./m);
   assert.equal(ungated(env.MIX_BUILD_PATH, env), '[]\n');

@@ -1,4 +1,4 @@
-/** A toolchain, a project or a database that the lab cannot use: `netsplit race` says why and what to do, exits with 2 and leaves nothing. */
+/** Tests that with an unusable toolchain, project or database, `netsplit race` explains the problem, exits with 2 and cleans up. */
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { chmodSync, readdirSync } from 'node:fs';
@@ -20,7 +20,7 @@ async function refuses(root: string, env: Record<string, string>, message: RegEx
   assert.deepEqual(readdirSync(root, { recursive: true }), before);
 }
 
-/** A port of the test's own, which counts the connections to it. */
+/** Starts a loopback server that counts its connections. */
 async function listen(t: TestContext) {
   const seen = { port: '', connections: 0 };
   const server = createServer((socket) => {
@@ -51,43 +51,45 @@ const plain = writeProject({
   end`,
 });
 
-describe('the toolchain and the project', { concurrency: 2 }, () => {
-  test('no Elixir', () => refuses(plain, { PATH: temporaryDirectory() }, /`elixir` or `erl` is not on the PATH\. Install Elixir 1\.14/));
+describe('race rejects an unusable toolchain or project', { concurrency: 2 }, () => {
+  test('Elixir is not on the PATH', () =>
+    refuses(plain, { PATH: temporaryDirectory() }, /`elixir` or `erl` is not on the PATH\. Install Elixir 1\.14/));
 
   for (const [elixir, otp] of [
     ['1.13.4', '25'],
     ['1.14.5', '24'],
   ]) {
-    test(`Elixir ${elixir} on OTP ${otp}`, () => {
+    test(`Elixir ${elixir} on OTP ${otp} is too old`, () => {
       const PATH = writeProject({ elixir: `#!/bin/sh\nprintf 'netsplit\\t${elixir}\\t${otp}\\t/otp\\t/elixir\\n'` });
       chmodSync(path.join(PATH, 'elixir'), 0o755);
       return refuses(plain, { PATH }, new RegExp(`Elixir ${elixir} on Erlang/OTP ${otp} is too old\\. Put Elixir 1\\.14 or later`));
     });
   }
 
-  test('no Mix project', () =>
+  test('there is no Mix project', () =>
     refuses(temporaryDirectory(), {}, /there is no Mix project at the working directory: .* Pass the directory of one/));
 
-  test('MIX_ENV=prod', () => refuses(plain, { MIX_ENV: 'prod' }, /MIX_ENV=prod is refused: .* Unset MIX_ENV/));
+  test('MIX_ENV is prod', () => refuses(plain, { MIX_ENV: 'prod' }, /MIX_ENV=prod is refused: .* Unset MIX_ENV/));
 
-  test('a cache that cannot be written', () =>
+  test('the cache is not writable', () =>
     refuses(plain, { XDG_CACHE_HOME: path.join(plain, 'mix.exs') }, /cannot write its files .* Set TMPDIR and XDG_CACHE_HOME/));
 
-  test('dependencies not fetched', () => {
+  test('dependencies are not fetched', () => {
     const root = writeProject({ 'mix.exs': mixExs('shop', { project: `deps: [{:money, git: "${temporaryDirectory()}"}]` }) });
     return refuses(root, {}, /the dependencies are not fetched\. Run `mix deps\.get`/);
   });
 
-  test('code that does not compile', () => {
+  test('the project does not compile', () => {
     const root = writeProject({ 'mix.exs': mixExs('shop'), 'lib/shop.ex': 'defmodule Shop do\n  def count, do: missing()\nend\n' });
     return refuses(root, {}, /the project does not compile\. Fix it[\s\S]*lib\/shop\.ex:2/);
   });
 });
 
-describe('the application', { concurrency: 2 }, () => {
-  test('a missing environment variable', () => refuses(plain, { FAULT: 'variable' }, /needs the environment variable SHOP_TOKEN\. Set it/));
+describe('race rejects an application that cannot boot', { concurrency: 2 }, () => {
+  test('a required environment variable is missing', () =>
+    refuses(plain, { FAULT: 'variable' }, /needs the environment variable SHOP_TOKEN\. Set it/));
 
-  test('a fixed port', async () => {
+  test('the application listens on a fixed port', async () => {
     const server = createServer().listen(0, '127.0.0.1');
     await once(server, 'listening');
     const SHOP_PORT = String((server.address() as AddressInfo).port);
@@ -95,7 +97,7 @@ describe('the application', { concurrency: 2 }, () => {
     await refuses(plain, { FAULT: 'port', SHOP_PORT }, /listens on a fixed port, which two nodes cannot share\. .* use port 0/);
   });
 
-  test('node names in the code, until the nodes get those names', async () => {
+  test('hard-coded node names are rejected unless passed with --node-name', async () => {
     const flags = '--node-name one@127.0.0.1 --node-name two@127.0.0.1';
     await refuses(plain, { FAULT: 'names' }, new RegExp(`contacts one@127.0.0.1, two@127.0.0.1 by name.* ${flags}`));
     const { status, stderr } = await startRace(plain, ['--call', 'Shop.count()', ...flags.split(' ')], { FAULT: 'names' }).ended;
@@ -103,11 +105,11 @@ describe('the application', { concurrency: 2 }, () => {
     assert.equal(status, 0, stderr);
   });
 
-  test('it does not boot on one node', () =>
+  test('the application crashes at startup on a single node', () =>
     refuses(plain, { FAULT: 'crash' }, /does not start on one node\. Fix it[\s\S]*no stock[\s\S]*lib\/shop\.ex:6/));
 });
 
-describe('the database', async () => {
+describe('race rejects an unusable database', async () => {
   const postgres = await startPostgres();
   after(() => postgres.stop());
   const env = { ...postgres.env, PGDATABASE: 'shop' };
@@ -120,8 +122,8 @@ describe('the database', async () => {
     'priv/repo/migrations/1_any.exs': 'defmodule Migration do def up, do: Shop.Repo.query!(System.fetch_env!("MIGRATION")) end',
   });
 
-  // 0.0.0.0 does not count as this machine, yet a connection to it would reach the test's own port.
-  test('remote: refused without a connection, unless the user names the server', async (t) => {
+  // The lab treats 0.0.0.0 as a remote host, but a connection to it would reach the test's own server.
+  test('a remote server is rejected without connecting, unless --database-host allows it', async (t) => {
     const server = await listen(t);
     const remote = { ...env, PGHOST: '0.0.0.0', PGPORT: server.port };
     await refuses(root, remote, /Shop\.Repo uses the server 0\.0\.0\.0, which is not on this machine\. .* --database-host 0\.0\.0\.0/);
@@ -131,14 +133,14 @@ describe('the database', async () => {
     assert.deepEqual(scratchDatabases(postgres), []);
   });
 
-  test('unsupported', () =>
+  test('the Ecto adapter is unsupported', () =>
     refuses(
       root,
       { ...env, MYSQL: 'shop' },
       /Shop\.Files uses Ecto\.Adapters\.MyXQL, and the lab can isolate only \S+Postgres and \S+SQLite3/,
     ));
 
-  test('a user who lacks the rights', async () => {
+  test('the database user lacks CREATEDB or BYPASSRLS', async () => {
     const guest = { ...env, PGUSER: 'guest', PGPASSWORD: 'secret' };
     psql(postgres, 'postgres', "CREATE ROLE guest LOGIN PASSWORD 'secret'");
     await refuses(root, guest, /the user guest of Shop\.Repo may not create the scratch database .* `ALTER ROLE guest CREATEDB`/);
@@ -148,7 +150,7 @@ describe('the database', async () => {
     assert.deepEqual(scratchDatabases(postgres), []);
   });
 
-  test('a DBConnection whose internals have changed', async () => {
+  test('the DBConnection version is unsupported', async () => {
     const file = 'deps/ecto_sql/lib/postgrex.ex';
     const changed = ectoFiles[file]!.replaceAll(':handle_execute', ':handle_statement');
     const application = 'defmodule Shop do def count, do: 0 end';
@@ -157,7 +159,7 @@ describe('the database', async () => {
     assert.deepEqual(scratchDatabases(postgres), []);
   });
 
-  test('down', async () => {
+  test('the server is down', async () => {
     await postgres.stop();
     await refuses(root, env, /cannot connect to PostgreSQL at 127\.0\.0\.1:\d+ .* Start the server[\s\S]*econnrefused/);
   });

@@ -1,4 +1,7 @@
-/** `netsplit race --from-tests --changed-since`, on an umbrella in a subfolder of a real repository. One change has a case of each kind. */
+/**
+ * Tests `netsplit race --from-tests --changed-since` on an umbrella in a subfolder of a repository. One commit contains every kind of
+ * change.
+ */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { rmSync } from 'node:fs';
@@ -21,7 +24,7 @@ const race = (...args: readonly string[]) => netsplit(root, ['race', '--verbose'
 
 const log = (value: string) => `Shop.Repo.query!("INSERT INTO log VALUES ($1)", [to_string(${value})]).num_rows`;
 
-/** Each is a test file, whose only test is this code. Those that start with `same` cannot reach the change. */
+/** Maps the name of a test file to the body of its only test. Tests whose name starts with `same` cannot reach the change. */
 const tests = {
   private: 'Shop.Stock.sell(); Shop.Stock.note()',
   attribute: 'alias Shop.Stock, as: S; S.limit()',
@@ -37,7 +40,7 @@ const tests = {
   same_fixture: 'import Fixtures; other()',
 };
 
-/** The project before the change, with 1, and after it, with 2. */
+/** Returns the project's files before (1) or after (2) the change. */
 const version = (n: 1 | 2): Files => ({
   'apps/shop/lib/stock.ex': `defmodule Shop.Stock do
       require Logger
@@ -137,7 +140,7 @@ writeProject(
   root,
 );
 
-test('what git cannot answer is an error, and a change that no code can notice passes without the lab', async () => {
+test('--changed-since fails on Git errors, and passes without running scenarios if no code changed', async () => {
   const since = (reference: string) => race('--from-tests', '--changed-since', reference);
   const failure = async (run: ReturnType<typeof race>) => {
     const { status, stderr } = await run;
@@ -163,7 +166,7 @@ test('what git cannot answer is an error, and a change that no code can notice p
   assert.match(stdout, /no test reaches what has changed since base\.\nChanged since base: README\.md, but no code/);
 });
 
-test('only the tests and scenarios that can reach a change run, and the rest is named', async () => {
+test('--changed-since runs only the tests and scenarios that reach the change, and lists the rest', async () => {
   rmSync(path.join(root, 'apps/shop/lib/moved_1.ex'));
   writeProject(version(2), root);
   git('add', '.');

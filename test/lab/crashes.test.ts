@@ -70,7 +70,7 @@ async function race(expectedStatus: number, ...args: readonly string[]): Promise
   return JSON.parse(stdout).scenarios;
 }
 
-/** The status, and each finding of a crash with the name that marks its line. */
+/** Formats a scenario's status and crash findings. Each finding is located by the `# name` marker on its source line. */
 function verdictOf({ status, reason, failures }: Reported): string {
   const crashes = failures.filter(({ rule }) => rule === 'race-half-done' || rule === 'race-done-twice');
   const marked = crashes.map(({ severity, rule, line }) => `${severity} ${rule} at ${shop.split('\n')[line - 1]?.split(' # ')[1] ?? line}`);
@@ -91,7 +91,7 @@ const written = {
     'inconclusive, Shop.refund/1 changes no row and has no effect, so there is nothing to crash. Use a setup in which it does its work.',
 };
 
-test('the calls of tests are crashed and saved, and a saved race passes once its writes are one transaction', async (t) => {
+test('--from-tests finds and saves crash bugs, and a saved race passes once its writes are in one transaction', async (t) => {
   const found = (await race(1, '--from-tests', '--save')).filter(({ name }) => name.includes('crash'));
   assert.deepEqual(found.map((scenario) => `${scenario.name}: ${verdictOf(scenario)}`).sort(), [
     'Shop.refund/1 with a crash and a retry: failed, error race-done-twice at refund',
@@ -144,7 +144,7 @@ test('the calls of tests are crashed and saved, and a saved race passes once its
   assert.match(repeatable?.notes.join() ?? '', /Not compared after a crash: .*: accounts and notes\./);
 });
 
-test('both calls of the command line are crashed, and a struct of the setup is loaded again', async () => {
+test('both --call expressions are crash-tested, and structs from --setup are reloaded', async () => {
   const calls = ['--call', 'Shop.subscribe(other.id, "one")', '--call', 'Shop.refund(account)'];
   const scenarios = await race(1, '--offline', '--setup', '[account, other] = [Shop.Repo.account(), Shop.Repo.account()]', ...calls);
   assert.deepEqual(scenarios.map(verdictOf), ['failed, error race-half-done at subscribe, error race-done-twice at refund']);

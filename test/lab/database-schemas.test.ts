@@ -110,7 +110,7 @@ const root = writeProject({
 const write = shop.split('\n').findIndex((line) => line.endsWith('# lost update')) + 1;
 const lostUpdate = `lib/shop.ex:${write - 1},${write}`;
 
-test('tables are compared whoever creates them, and a write to one that is not does not pass', async () => {
+test('tables created at runtime are compared, and a write to a materialized view is inconclusive', async () => {
   const { stdout, stderr } = await netsplit(root, ['race', '--format', 'json'], { env });
   assert.notEqual(stdout, '', stderr);
   const { actual } = verdicts(JSON.parse(stdout).scenarios, 'lib/shop.ex', shop);
@@ -134,7 +134,7 @@ test('a recorded call is raced in the schema that its test created', async () =>
   assert.equal(saved.status, 1, saved.stdout + saved.stderr);
 });
 
-test('a restore', async (t) => {
+test('restoring a database snapshot', async (t) => {
   const progress: string[] = [];
   const config = 'import Config\nconfig :shop, ecto_repos: [Shop.Repo]\nconfig :shop, Shop.Repo, database: "shop", priv: "db/repo"';
   writeProject(
@@ -149,14 +149,14 @@ test('a restore', async (t) => {
   const database = lab.database!;
   const sql = (text: string) => psql(postgres, database.scratches[0]!.name, `SET ROLE app; ${text}`);
 
-  await t.test('follows a note on the Repo that has no migrations', () => {
+  await t.test('a Repo without migrations gets a note', () => {
     assert.ok(
       progress.includes('Shop.Bare has no migrations in priv/bare/migrations, so the lab created no tables for it.'),
       progress.join('\n'),
     );
   });
 
-  await t.test('keeps privileges, NOT VALID constraints, short numbers and any JSON', async () => {
+  await t.test('restore preserves privileges, NOT VALID constraints, small sequence values and unusual JSON', async () => {
     await database.restore(database.initial);
     await database.restore(database.initial);
     assert.deepEqual(await database.snapshot(), database.initial);
@@ -169,7 +169,7 @@ test('a restore', async (t) => {
     assert.deepEqual([payload, text], [String.raw`{"a": "\\u0000\\ud800"}`, String.raw`\u0000`]);
   });
 
-  await t.test('drops what was added, and creates it again as it was', async () => {
+  await t.test('restore drops objects added since the snapshot, and recreates them from a later snapshot', async () => {
     sql(`
       CREATE SCHEMA "a $create$ b"; CREATE EXTENSION citext;
       SET search_path = "a $create$ b", public;
@@ -197,7 +197,7 @@ test('a restore', async (t) => {
     assert.deepEqual(definitions((await database.snapshot())['Shop.Repo']), definitions(snapshot['Shop.Repo']));
   });
 
-  await t.test('names what it cannot undo', async () => {
+  await t.test("restore fails with the table's name if a migrated table was dropped", async () => {
     sql('DROP TABLE tickets');
     await assert.rejects(database.restore(database.initial), /only a migration may alter or drop[\s\S]*tickets/);
   });

@@ -1,4 +1,7 @@
-/** The scratch databases on a real PostgreSQL, as a user who has only CREATEDB. Each database that the project names is a sentinel. */
+/**
+ * Tests the scratch databases on a real PostgreSQL, as a user with only CREATEDB. The databases in the project's configuration are
+ * sentinels: the lab must never touch them.
+ */
 import assert from 'node:assert/strict';
 import { rmSync } from 'node:fs';
 import path from 'node:path';
@@ -113,7 +116,7 @@ test('scratch databases', async (t) => {
     assert.equal(await b.eval(direct.replace('database:', 'hostname: "LocalHost", database:')), `[["${main.name}"]]`);
   });
 
-  await t.test('rows, keys and id ranges', async () => {
+  await t.test('rows and keys are read correctly, and each table gets its own id range', async () => {
     const rows = await database.rows();
     assert.deepEqual(rows['Shop.Repo:items'], [
       { id: '1', price: '2', t: 'it\'s "é" \\ $$\n', done: null, tags: '["a", null, "b c"]', data: '\\x00ff', Twice: '4', best: null },
@@ -129,7 +132,7 @@ test('scratch databases', async (t) => {
     );
   });
 
-  await t.test('restore brings back rows and sequences exactly, through cycles, triggers and rules', async () => {
+  await t.test('restore resets rows and sequences exactly, despite foreign key cycles, triggers and rules', async () => {
     sql('INSERT INTO sales."order" (item) VALUES (1); UPDATE items SET best = (SELECT id FROM sales."order")');
     const snapshot = await database.snapshot();
     await database.restore(database.initial);
@@ -159,7 +162,7 @@ test('scratch databases', async (t) => {
     assert.equal(await database.lockWaits(), 1);
   });
 
-  await t.test('mix test runs on the scratch databases, without its alias, and cannot drop or reach another', async () => {
+  await t.test('mix test runs on the scratch databases without its alias, and cannot drop or connect to others', async () => {
     await database.restore(database.initial);
     const { status, output } = await lab.mixTest({ args: [] });
     assert.equal(status, 0, output);
@@ -186,7 +189,7 @@ test('a migration that connects to another database is refused', async () => {
   assert.deepEqual(scratchDatabases(postgres), []);
 });
 
-test('no sentinel was written, dropped or even connected to', async () => {
+test("the project's own databases were never written to, dropped or connected to", async () => {
   for (const name of sentinels)
     assert.equal(psql(postgres, name, 'SELECT count(*), (SELECT count(*) FROM pg_stat_user_tables) FROM notes'), '0|1', name);
   const connections = [...(await postgres.stop()).matchAll(/connection authorized: user=(?:app|reader) database=(\w+)/g)].map(

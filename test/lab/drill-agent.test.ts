@@ -1,4 +1,4 @@
-/** What the agent sees and reports in a drill, on real nodes of the oldest supported Elixir and of a recent one. */
+/** Tests the agent's observations and reports in a drill, on real nodes of the oldest supported Elixir and a recent one. */
 import assert from 'node:assert/strict';
 import path from 'node:path';
 import { describe, test } from 'node:test';
@@ -105,7 +105,7 @@ async function lookUntil(node: LabNode, holds: (seen: Look) => unknown): Promise
   }
 }
 
-/** The reports from `action` up to the first that `isLast` accepts. */
+/** Runs `action`, and collects the node's reports up to the first one that matches `isLast`. */
 async function reportsOf(node: LabNode, action: () => Promise<unknown>, isLast: (report: Report) => boolean): Promise<Report[]> {
   const reports: Report[] = [];
   const done = new Promise<void>((resolve) => {
@@ -137,7 +137,7 @@ describe('the agent of a drill', { concurrency: true }, () => {
       const [prepared] = await Promise.all([prepare(a, program), prepare(b, program)]);
       await lab.start([a, b]);
 
-      await t.test('a drill file gives its settings, and the places of its code', () => {
+      await t.test('a drill file is parsed into settings and source locations', () => {
         const { prelude, setup, write, observe, invariants, ...settings } = program;
         const scenarios = ['cut', 'kill-in-cut'];
         assert.deepEqual(settings, {
@@ -164,7 +164,7 @@ describe('the agent of a drill', { concurrency: true }, () => {
         });
       });
 
-      await t.test('a wrong drill file is refused with its line', async () => {
+      await t.test('an invalid drill file is rejected with the line of the error', async () => {
         const node = { call: a.call.bind(a), stop: async () => {} };
         const booted = Object.assign(Object.create(lab), { boot: async () => [node] });
         const drill = (body: string) => `drill "x" do\n${body}\nend`;
@@ -206,7 +206,7 @@ describe('the agent of a drill', { concurrency: true }, () => {
         }
       });
 
-      await t.test('all nodes name a holder alike, and its end is reported', async () => {
+      await t.test('all nodes identify a registered process by the same pid, and its exit is reported', async () => {
         await a.eval('{:ok, pid} = Shop.Billing.start_link([]); Process.unlink(pid); :pg.join(:shop, {:room, %{id: pid}}, pid)');
         const [here, there] = [await look(a), await lookUntil(b, ({ views }) => views.some(({ kind }) => kind === 'pg'))];
         const pid = here.names[0]?.pid ?? '';
@@ -225,7 +225,7 @@ describe('the agent of a drill', { concurrency: true }, () => {
         assert.deepEqual(reports, [{ kind: 'holder-down', pid, reason: ':normal' }]);
       });
 
-      await t.test('a server that overwrites its initial call is known by its callback module', async () => {
+      await t.test('a server that overwrites its initial call is identified by its callback module', async () => {
         await a.eval(`{:ok, pid} = GenServer.start(Shop.Billing, nil, name: {:global, :labelled})
           :sys.replace_state(pid, fn state -> Process.put(:"$initial_call", {Shop, :join, 0}); state end)`);
         const { names, processes } = await look(a);
@@ -238,7 +238,7 @@ describe('the agent of a drill', { concurrency: true }, () => {
         );
       });
 
-      await t.test("a library's process is the user's if their code starts or names it", async () => {
+      await t.test("a library's process counts as the project's if project code starts or names it", async () => {
         await a.eval(
           'Lease.inside(TestKit.Server); Lease.inside(TestKit.Own); Lease.inside(Lease); Lease.inside({Lease, Shop.Billing}); Lease.mailbox("started")',
         );
@@ -261,7 +261,7 @@ describe('the agent of a drill', { concurrency: true }, () => {
         );
       });
 
-      await t.test('a holder that crashes is reported with its error', async () => {
+      await t.test('a registered process that crashes is reported with its error', async () => {
         await a.eval('{:ok, pid} = GenServer.start(Shop.Worker, nil, name: {:global, :fragile})');
         await look(a);
         const isDown = ({ kind }: Report) => kind === 'holder-down';
@@ -272,7 +272,7 @@ describe('the agent of a drill', { concurrency: true }, () => {
         );
       });
 
-      await t.test('a call keeps its id while it waits, and names its callee on another node', async () => {
+      await t.test('a blocked GenServer call keeps its id across looks, and identifies its remote callee', async () => {
         const worker = ({ processes }: Look) => Object.entries(processes).find(([, { module }]) => module === 'Shop.Worker');
         const waits = (seen: Look) => worker(seen)?.[1].waits;
         const release =
@@ -288,7 +288,7 @@ describe('the agent of a drill', { concurrency: true }, () => {
         await lookUntil(a, (seen) => !waits(seen));
       });
 
-      await t.test('Mnesia that stays split is seen and reported, and a look dials nobody', async () => {
+      await t.test('a lasting Mnesia partition is reported, and a look does not reconnect the nodes', async () => {
         const running = async (node: LabNode) => (await look(node)).views.find(({ kind }) => kind === 'mnesia')?.members;
         await b.eval('Shop.join()');
         assert.deepEqual(await running(a), ['a', 'b']);
@@ -303,7 +303,7 @@ describe('the agent of a drill', { concurrency: true }, () => {
       });
 
       if ('ERL_LIBS' in env)
-        await t.test('only the leader of a :ra cluster lists itself', withRa, async () => {
+        await t.test('only the leader of a :ra cluster is listed as the holder of its name', withRa, async () => {
           await Promise.all([a, b].map((node) => node.eval(':ra.start()')));
           await a.eval(
             '{:ok, _, []} = :ra.start_cluster(:default, :stock, {:simple, &+/2, 0}, for(n <- [node() | Node.list()], do: {:server, n}))',
@@ -320,19 +320,22 @@ describe('the agent of a drill', { concurrency: true }, () => {
           await Promise.all([a, b].map((node) => node.eval('Application.stop(:ra)')));
         });
 
-      await t.test('invariants run once the setup is bound; one that fails or hangs is unread', async () => {
-        await answer(b, 'leader', 'true');
-        await answer(b, 'sick', 'true');
-        assert.deepEqual((await look(b)).broken, []);
-        await b.call(agent.bind, { variables: await a.call(agent.setup, {}) });
-        const { names, broken } = await look(b);
-        assert.deepEqual([names, broken], [[{ registry: 'role', name: 'leader', pid: 'b' }], ['healthy']]);
-        await answer(b, 'leader', '{:error, self()}');
-        await answer(b, 'sick', 'Process.sleep(:infinity)');
-        const unread = ['the invariant "healthy": no answer', 'the invariant "leader": it returned {:error, #PID<>}, not true or false'];
-        assert.deepEqual((await look(b)).unread, unread);
-        assert.deepEqual((await look(b)).unread, unread);
-      });
+      await t.test(
+        'invariants run only after the setup is bound; one that hangs or returns a non-boolean is listed as unread',
+        async () => {
+          await answer(b, 'leader', 'true');
+          await answer(b, 'sick', 'true');
+          assert.deepEqual((await look(b)).broken, []);
+          await b.call(agent.bind, { variables: await a.call(agent.setup, {}) });
+          const { names, broken } = await look(b);
+          assert.deepEqual([names, broken], [[{ registry: 'role', name: 'leader', pid: 'b' }], ['healthy']]);
+          await answer(b, 'leader', '{:error, self()}');
+          await answer(b, 'sick', 'Process.sleep(:infinity)');
+          const unread = ['the invariant "healthy": no answer', 'the invariant "leader": it returned {:error, #PID<>}, not true or false'];
+          assert.deepEqual((await look(b)).unread, unread);
+          assert.deepEqual((await look(b)).unread, unread);
+        },
+      );
 
       await t.test('a write is acknowledged unless it fails', async () => {
         const write = async (code: string, timeoutMs = 60_000) => {
@@ -357,7 +360,7 @@ describe('the agent of a drill', { concurrency: true }, () => {
         assert.equal((await write('Process.sleep(:infinity)', 1)).answer, 'no answer within 1 ms');
       });
 
-      await t.test('with a workload, `observe` returns counters', async () => {
+      await t.test('with `write`, `observe` must return a collection of the written integers', async () => {
         const observe = (code: string) =>
           answer(b, 'stored', code).then(async () => (await b.call(agent.look, { observe: true })).observed);
         assert.deepEqual(await observe('[2, 1, 2]'), { values: [1, 2, 2] });
@@ -375,7 +378,7 @@ describe('the agent of a drill', { concurrency: true }, () => {
         await assert.rejects(a.call(agent.setup, {}), /\(RuntimeError\) no stock/);
       });
 
-      await t.test('an observation is the same on each node, and its digest covers what its text leaves out', async () => {
+      await t.test('observed values are normalised across nodes, and the digest covers truncated parts', async () => {
         await Promise.all([a, b].map((node) => prepare(node, { observe: { text: 'Shop.value(:stored)' } })));
         const observe = (node: LabNode, code: string) =>
           answer(node, 'stored', code).then(async () => (await node.call(agent.look, { observe: true })).observed);
@@ -416,7 +419,7 @@ describe('the agent of a drill', { concurrency: true }, () => {
         }
       });
 
-      await t.test('crashes are reported although the logger is off, and a crash loop is not repeated', async () => {
+      await t.test('crashes are reported even with the logger off, and repeated crashes are throttled', async () => {
         const reports = await reportsOf(
           a,
           () =>
@@ -436,7 +439,7 @@ describe('the agent of a drill', { concurrency: true }, () => {
         assert.doesNotMatch(a.vm.output(), /in a task/);
       });
 
-      await t.test('an exit is blamed on the child at the bottom of the tree', async () => {
+      await t.test('an application exit is attributed to the worker that crashed', async () => {
         const reports = await reportsOf(
           a,
           () => a.eval('GenServer.cast(Shop.Worker, :crash)'),
@@ -464,7 +467,7 @@ describe('the agent of a drill', { concurrency: true }, () => {
         assert.match(report.reason, /failed to start child: :billing .*already started/);
       });
 
-      await t.test('a long boot error keeps its end', async () => {
+      await t.test('a long boot error is truncated without losing its end', async () => {
         const failing = '{Function, :identity, [{:error, {String.duplicate("x", 600), :the_cause}}]}';
         await b.eval(`Application.stop(:shop); Application.put_env(:shop, :more, [%{id: :long, start: ${failing}}])`);
         const isExit = ({ kind }: Report) => kind === 'application-exit';
@@ -472,7 +475,7 @@ describe('the agent of a drill', { concurrency: true }, () => {
         assert.match(report && 'reason' in report ? report.reason : '', /:the_cause\}$/);
       });
 
-      await t.test("an expression is the user's own if it names their module, also through a helper", async () => {
+      await t.test('an expression counts as project code if it refers to a project module, directly or through a helper', async () => {
         const { own } = await prepare(b, {
           prelude: { text: 'defp state, do: :sys.get_state(Shop.Worker)' },
           setup: { text: 'length(Node.list())' },

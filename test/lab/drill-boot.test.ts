@@ -21,8 +21,8 @@ const quorum = project(`defmodule Shop do
   end
 end`);
 
-describe('boots', { concurrency: 3 }, () => {
-  test('an application that waits for its named members is drilled, but not replaced', async () => {
+describe('booting nodes for a drill', { concurrency: 3 }, () => {
+  test('an application with fixed node names boots, and the replace scenario is skipped', async () => {
     const args = '--node-name n1@shop.test --node-name n2@shop.test --scenario boot --scenario replace --format json'.split(' ');
     const { status, stdout, stderr } = await startDrill(quorum, args).ended;
     assert.equal(status, 0, stdout + stderr);
@@ -51,13 +51,13 @@ describe('boots', { concurrency: 3 }, () => {
     assert.equal(status, 0, stdout + stderr);
   });
 
-  test('without --node-name, the names that it waits for are bad input', async () => {
+  test('an application that waits for fixed node names exits with 2 and suggests --node-name', async () => {
     const { status, stderr } = await startDrill(quorum, ['--scenario', 'boot', '--nodes', '2']).ended;
     assert.equal(status, 2);
     assert.match(stderr, /--node-name n1@shop\.test --node-name n2@shop\.test/);
   });
 
-  test('an application that exits on one node is bad input, and its crash is shown', async () => {
+  test('an application that exits even on a single node gives status 2, and its crash is shown', async () => {
     const root = project(`defmodule Shop do
       def start(_, _), do: Supervisor.start_link([Supervisor.child_spec({Task, &work/0}, restart: :permanent)], strategy: :one_for_one)
       defp work, do: (Process.sleep(100); raise "no mail server")

@@ -1,4 +1,4 @@
-/** On real nodes, the holder notices a cut last, and within the application's `net_ticktime`. */
+/** Tests that the current leader is the last node to detect a cut, within the application's `net_ticktime`. */
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { type Files, mixExs, writeProject } from '../support/lab';
@@ -20,8 +20,8 @@ function cutElection(leads: string, files: Files, onStart = '') {
   return netsplit(root, ['drill', '--scenario', 'cut', '--at-most-one', 'Shop.leader?()', '--settle', '4s']);
 }
 
-describe('a cut', { concurrency: 2 }, () => {
-  test('a majority counted from Node.list/0 has two leaders until the old one notices, even if that answers slowly', async () => {
+describe('the cut scenario', { concurrency: 2 }, () => {
+  test('an election based on Node.list/0 has two leaders until the old one detects the cut, even if it responds slowly', async () => {
     const leads =
       'is_list(:erpc.multicall(Node.list(), :erlang, :node, [], 1_200)) and Node.list() != [] and node() < Enum.min(Node.list())';
     const { status, stdout, stderr } = await cutElection(leads, {}, ':net_kernel.set_net_ticktime(40)');
@@ -29,7 +29,7 @@ describe('a cut', { concurrency: 2 }, () => {
     assert.match(stdout, /until node a notices a partition.*net_ticktime of 40 s, up to 20 s.*lease.*fencing token/s);
   });
 
-  test('candidates that yield to each other do not hide a leader that never steps down', async () => {
+  test('a leader that never steps down is caught even if the other candidates defer to each other', async () => {
     const leads = 'node() == :"a@127.0.0.1" or Node.list() == []';
     const { status, stdout, stderr } = await cutElection(leads, { 'rel/vm.args.eex': '-kernel net_ticktime 1' });
     assert.equal(status, 1, stdout + stderr);

@@ -1,4 +1,4 @@
-/** A node that loses a real PostgreSQL. test/hex/database-cut.test.ts has Oban, Unix sockets and the recipes. */
+/** Tests cutting a node off from a real PostgreSQL. test/hex/database-cut.test.ts covers Oban, Unix sockets and the recipes. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { chainsOf } from '../../lab/drill/outline';
@@ -14,7 +14,7 @@ test('only a project with a Repo has database-cut among its default scenarios', 
   );
 });
 
-test('a leader that trusts its advisory lock overlaps with the next, and a crash for lack of a connection is no finding', async (t) => {
+test('database-cut finds two leaders under an advisory lock, and ignores crashes from the lost connection', async (t) => {
   const postgres = await startPostgres();
   t.after(() => postgres.stop());
   const root = writeProject({
@@ -40,7 +40,7 @@ test('a leader that trusts its advisory lock overlaps with the next, and a crash
         do: {:noreply, {connection, leads or Postgrex.query!(connection, "SELECT pg_try_advisory_lock(1)", []).rows == [[true]]}}
     end`,
   });
-  // The fence must let the node connect again.
+  // With `--offline`, the fence must still let the node reconnect to the database.
   const args = ['drill', '--offline', '--nodes', '2', '--scenario', 'database-cut', '--at-most-one', 'Shop.Leader.leader?()'];
   const { status, stdout, stderr } = await netsplit(root, args, { env: postgres.env });
   assert.equal(status, 1, stdout + stderr);

@@ -1,4 +1,4 @@
-/** `netsplit drill --from` on real nodes: what crosses two versions, and what fails with one alone. */
+/** Tests that `netsplit drill --from` reports incompatibilities between two versions, but not failures that one version has alone. */
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { shop } from '../support/drill-projects';
@@ -47,7 +47,7 @@ async function deploy(root: string, ...flags: string[]) {
 }
 
 describe('netsplit drill --from', { concurrency: 2 }, () => {
-  test('it shows each kind of change that crosses versions, with both places, and touches no file', async () => {
+  test('reports each kind of version incompatibility with its locations, and changes no file', async () => {
     const root = writeProject(
       {
         'lib/stock.ex': `# Counts what was sold.\n\n${old['lib/stock.ex']?.replaceAll('{:sold, sku}', '{:sold, sku, 1}')}`,

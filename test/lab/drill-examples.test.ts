@@ -1,4 +1,4 @@
-/** What Netsplit suggests and generates, drilled on real nodes: the election of examples/election, and the inventory on `:ra`. */
+/** Drills Netsplit's own suggested and generated code on real nodes: the election of examples/election, and the inventory on `:ra`. */
 import assert from 'node:assert/strict';
 import { execFileSync, spawn } from 'node:child_process';
 import { cpSync, readFileSync } from 'node:fs';
@@ -57,7 +57,7 @@ function leadersOver(events: readonly DrillEvent[]) {
   return moments;
 }
 
-describe('drills', { concurrency: 2 }, () => {
+describe('drills of suggested and generated code', { concurrency: 2 }, () => {
   test('the election has one leader in a 3 | 2 split after the suggestion is applied', async () => {
     const cwd = temporaryDirectory();
     cpSync('examples/election', cwd, { recursive: true });
@@ -75,7 +75,7 @@ describe('drills', { concurrency: 2 }, () => {
       result.scenarios.map(({ scenario, status }: { scenario: string; status: string }) => `${scenario} ${status}`),
       ['cut passed', 'kill-in-cut passed'],
     );
-    // The three nodes elect. Without their leader they are two of five, and nobody leads until the heal.
+    // The side with three nodes elects a leader. After it is killed, two of five remain, so there is no leader until the heal.
     const sizesOfLeadersSides = leadersOver(timelines[0]?.events ?? []).map(({ before, leaders, sides }) => [
       before,
       before === 'end' ? leaders.length : leaders.map((label) => sides.find((side) => side.includes(label))?.length),
@@ -97,7 +97,7 @@ describe('drills', { concurrency: 2 }, () => {
     assert.equal(status, 0, stdout + stderr);
   });
 
-  test('CLUSTER_SIZE follows the connected nodes, unless the user has set it', async () => {
+  test('the lab sets CLUSTER_SIZE to the number of connected nodes, unless the user has set it', async () => {
     const cwd = writeProject({ 'mix.exs': mixExs('sized') });
     for (const [given, expected] of [
       [undefined, '"2" "1"'],
@@ -128,7 +128,7 @@ describe('drills', { concurrency: 2 }, () => {
     const statuses = runs.flatMap(({ result }) =>
       result.scenarios.map(({ scenario, status }: Record<string, string>) => [scenario, status]),
     );
-    // The members of a Raft group are replaced by command.
+    // `replace` does not run, because Raft members can only be replaced by an explicit command.
     const expected = Object.keys(scenarios)
       .filter((name) => !['database-cut', 'deploy', 'steps'].includes(name))
       .map((name) => [name, name === 'replace' ? 'not-run' : 'passed']);
@@ -136,7 +136,7 @@ describe('drills', { concurrency: 2 }, () => {
     for (const { result, events } of runs) {
       assert.deepEqual([result.watched.writes.lost, result.watched.writes.duplicated], [0, 0]);
       for (const [scenario, during] of events) {
-        // After the fault has begun, where the scenario has one besides the boot.
+        // Count only writes after the fault begins. In scenarios with a fault other than the boot, that is after the setup.
         const fault = scenarios[scenario].run ? during.findIndex(({ type }) => type === 'setup') : 0;
         const from = during.findIndex(({ type }, index) => index >= fault && type === 'step');
         const acknowledged = during.slice(from).filter((event) => event.type === 'write' && event.outcome === 'acknowledged');

@@ -1,4 +1,4 @@
-/** `netsplit drill --explore` on real nodes: what it calls, what it leaves out, and what the calls then show. */
+/** Tests `netsplit drill --explore` on real nodes: which functions it calls or skips, and which bugs the calls reveal. */
 import assert from 'node:assert/strict';
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -27,7 +27,7 @@ interface Finding {
 
 const callsOf = ({ calls }: { calls: { role: string; text: string }[] }) => calls.map(({ role, text }) => `${role} ${text}`);
 
-/** The library's effects need a URL and a socket that do not exist, so they fail if they are ever called. */
+/** Writes a project whose functions have external effects. Its library uses an invalid URL and socket, so an accidental call only fails. */
 function desk() {
   const mark = path.join(temporaryDirectory(), 'mark');
   const root = writeProject({
@@ -51,7 +51,7 @@ function desk() {
 }
 
 describe('netsplit drill --explore', { concurrency: 3 }, () => {
-  test('it finds lost state and a stale pid, and so does the drill file that it saves', async () => {
+  test('finds lost state and a stale pid, and saves a drill file that reproduces them', async () => {
     const root = writeProject(shop(['auctions'], lots));
     const first = await drill(root, '--explore', '--scenario', 'kill', '--settle', '4s', '--save', '--history', 'h.json');
     const expected = [
@@ -79,7 +79,7 @@ describe('netsplit drill --explore', { concurrency: 3 }, () => {
     assert.deepEqual([saved.found, callsOf(saved.result), saved.result.explored], [first.found, callsOf(first.result), undefined]);
   });
 
-  test('recovered state, a limit, a gauge, local state, replicas and removals give no alarm', async () => {
+  test('recovered state, a limit, a gauge, local state, replicas and removals cause no false positives', async () => {
     const root = writeProject(shop(['profiles', 'ledger'], `Backup, Ledger, Recent, ${lots}`));
     const { status, found, result } = await drill(root, '--explore', '--scenario', 'kill');
     assert.deepEqual([found, status, result.status], [[], 0, 'passed'], JSON.stringify([result.failures, result.scenarios]));
@@ -106,7 +106,7 @@ describe('netsplit drill --explore', { concurrency: 3 }, () => {
     );
   });
 
-  test('it leaves out what can reach the outside, and makes the same arguments each time', async () => {
+  test('skips functions with external effects, and generates the same arguments on every run', async () => {
     const { root, mark } = desk();
     const unrun = ['--explore', '--time-budget', '1ms'];
     const { result, stderr } = await drill(root, ...unrun, '--no-progress');
@@ -147,7 +147,9 @@ describe('netsplit drill --explore', { concurrency: 3 }, () => {
     assert.ok(!existsSync(mark));
   });
 
-  test('on a terminal it calls nothing until the answer is yes, and asks once', { skip: process.platform !== 'linux' }, async () => {
+  test('on a terminal, calls nothing until the user confirms, and remembers the confirmation', {
+    skip: process.platform !== 'linux',
+  }, async () => {
     const { root, mark } = desk();
     const answering = async (answer: string) => {
       const env = { ...labEnv, NODE: process.execPath, CLI: path.resolve('dist/cli.js') };

@@ -39,7 +39,7 @@ test('Ctrl-C keeps the history and the picture, --render repeats the report, and
   assert.deepEqual([rendered.status, JSON.parse(rendered.stdout).drills], [2, first.report.drills]);
 
   const file = /saved (\S+\.drill\.exs)/.exec(first.stderr)?.[1] ?? '';
-  // Any encoding and any line endings are read.
+  // A drill file in UTF-16 with CR line endings must be readable too.
   writeFileSync(path.join(root, file), `\uFEFF${read(file).replaceAll('\n', '\r')}`, 'utf16le');
   const again = await netsplit(root, ['drill', '--scenario', 'boot', '--format', 'json', '--history', 'again.json']);
   const [{ path: ran, nodes, status }] = JSON.parse(again.stdout).drills;

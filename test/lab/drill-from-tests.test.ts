@@ -71,7 +71,7 @@ async function drill(status: number, args: readonly string[], env = {}) {
   return { ...(JSON.parse(run.stdout) as Report), text: run.stdout };
 }
 
-test('each local store is one finding at its write, the others are named, and no file of the user changes', async () => {
+test('each node-local store is reported once at its write, other stores are listed, and no user file changes', async () => {
   const [before, home] = [stateOf(root), temporaryDirectory()];
   const report = await drill(1, [], { HOME: home });
   const found = new Map(report.findings.map(({ twoNodes }) => [twoNodes.store.name, twoNodes]));
@@ -112,7 +112,7 @@ test('a rolling deploy loses the state of a global process', async () => {
   );
 });
 
-test('a test proves nothing if it meets the fence, or if the application stops', async (context) => {
+test('a test is inconclusive if the fence blocks it or the application stops', async (context) => {
   let connections = 0;
   const listener = createServer((socket) => {
     connections++;
@@ -129,7 +129,7 @@ test('a test proves nothing if it meets the fence, or if the application stops',
   assert.equal(connections, 0);
 });
 
-test('--fix writes the edit of check once the test passes with it on two nodes', async () => {
+test('--fix applies the edit from check once the test passes with it on two nodes', async () => {
   const project = writeProject(twoNodesProject);
   const { stdout, stderr } = await netsplit(project, ['drill', '--from-tests', '--fix', 'test/plans_test.exs']);
   assert.match(stdout, /test\/plans_test\.exs:4 passes on two nodes/, stdout + stderr);
@@ -150,7 +150,7 @@ test('Ctrl-C between two tests keeps the findings so far, and ends both nodes', 
   await untilEnded(processes);
 });
 
-test('each set of parameters is judged, and regexes of the test work on the other node', { skip: skipRecent }, async () => {
+test('parameterized tests are judged per parameter set, and their regexes work on the other node', { skip: skipRecent }, async () => {
   const project = writeProject({
     'mix.exs': mixExs('shop', { application: 'mod: {Shop, []}' }),
     'lib/shop.ex': `defmodule Shop do

@@ -20,7 +20,7 @@ async function listen(onConnection: (socket: Socket) => void = () => {}) {
   return { server, port: (server.address() as AddressInfo).port };
 }
 
-test('a silent link holds bytes, a close and a new connection, and blocks the sender; a closed one ends them', async (t) => {
+test('a silent link delays data, closes and new connections, and blocks the sender; a closed link drops connections', async (t) => {
   const relay = new Relay();
   const received: Promise<Buffer>[] = [];
   let [bytes, ends] = [0, 0];
@@ -42,7 +42,7 @@ test('a silent link holds bytes, a close and a new connection, and blocks the se
   sender.end(sent);
   closer.end();
   (await dial('b')).end('late');
-  // Twice as much passes within a side, so the bytes for b have had their time.
+  // Send twice as much over an open link, so that the bytes for b would have arrived by now if they could.
   (await dial('c')).end(Buffer.concat([sent, sent]));
   assert.equal((await buffer((await once(c.server, 'connection'))[0])).length, 2 * sent.length);
   assert.deepEqual({ bytes, ends, connections: received.length }, { bytes: 0, ends: 0, connections: 2 });
@@ -94,7 +94,7 @@ const postgres = await startPostgres({ log_connections: 'on', max_connections: '
 after(() => postgres.stop());
 psql(postgres, 'postgres', 'CREATE DATABASE sentinel');
 
-/** At the stage that STAGE names, a node tells the test and waits for ever. Every node starts a program. */
+/** A project that notifies the test and blocks forever at the stage named by STAGE. Every node also spawns an OS process. */
 const root = writeProject({
   ...ectoFiles,
   'mix.exs': mixExs('shop', { project: ectoDependency, application: 'mod: {Shop, []}' }),
@@ -127,7 +127,7 @@ const root = writeProject({
   end`,
 });
 
-/** The arguments that lead to each stage, and the step that announces it if the application does not. */
+/** The arguments that reach each stage. `step` matches the event that signals the stage if the application cannot. */
 const stages: Record<string, { args: string[]; step?: RegExp }> = {
   boot: { args: ['--scenario', 'boot'] },
   setup: { args: ['--scenario', 'boot', '--setup', 'Shop.wait_at("setup")'] },
@@ -138,11 +138,11 @@ const stages: Record<string, { args: string[]; step?: RegExp }> = {
 
 const statesOf = (pids: readonly number[]) => execFileSync('ps', ['-o', 'stat=', '-p', pids.join()], { encoding: 'utf8' });
 
-describe('at each stage', { concurrency: 3 }, () => {
+describe('cleanup after an interrupted drill', { concurrency: 3 }, () => {
   for (const [stage, { args, step }] of Object.entries(stages)) {
     for (const signal of ['SIGKILL', 'SIGINT'] as const) {
       test(`${signal} at the stage ${stage} leaves no process and no database`, async (t) => {
-        // Runs side by side are told apart by their database user.
+        // Concurrent runs are distinguished by their database user.
         const user = `${stage}_${signal}`.toLowerCase();
         psql(postgres, 'postgres', `CREATE ROLE ${user} LOGIN CREATEDB PASSWORD 'secret'`);
         const databases = () => Number(psql(postgres, 'postgres', `SELECT count(*) FROM pg_database WHERE datdba = '${user}'::regrole`));
@@ -163,7 +163,7 @@ describe('at each stage', { concurrency: 3 }, () => {
         if (stage === 'freeze') assert.match(statesOf(processes), /^T/m);
         child.kill(signal);
         const { status, stdout } = await ended;
-        // Every port belongs to the command or to one of these.
+        // Only the command and these processes open ports, so their exit also frees all ports.
         await untilEnded(processes);
         assert.equal(databases(), 0);
         const directories = readdirSync(env.TMPDIR).filter((name) => name.startsWith('netsplit'));
@@ -182,6 +182,6 @@ describe('at each stage', { concurrency: 3 }, () => {
   }
 });
 
-test('no run connected to the sentinel', async () => {
+test("no drill connected to the project's own database", async () => {
   assert.doesNotMatch(await postgres.stop(), /connection authorized.* database=sentinel/);
 });

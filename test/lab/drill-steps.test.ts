@@ -18,7 +18,7 @@ for (const [file, text] of Object.entries({
 }))
   writeFileSync(path.join(root, file), text);
 
-test('scripts survive every fault, fail at their line, and do not pass without a check', async () => {
+test('`steps` scripts run every kind of fault, report failures at their line, and are inconclusive if they check nothing', async () => {
   const { status, stdout, stderr } = await netsplit(root, [
     'drill',
     'steps.drill.exs',

@@ -13,7 +13,10 @@ interface Finding {
   readonly message: string;
 }
 
-/** A fault never goes away, so a short wait finds it. A correct application gets the time that it needs on a busy machine. */
+/**
+ * Runs a drill and asserts its findings. Planted bugs are permanent, so a short settle time is enough. Correct applications get a longer
+ * one, for busy machines.
+ */
 async function drill(files: Files, scenarios: string, expected: readonly string[], ...flags: string[]) {
   const root = writeProject(files);
   const named = scenarios.split(' ').flatMap((name) => ['--scenario', name]);
@@ -47,7 +50,7 @@ const twin = `drill-process-duplicated ${at('names', ':global.register_name(__MO
 const twoLeaders = [`drill-invariant-broken ${at('lease', '# leads')}`];
 
 describe('netsplit drill', { concurrency: 3 }, () => {
-  test('correct designs give no alarm', async () => {
+  test('correct designs pass the console, cut and kill scenarios', async () => {
     const children =
       'Keeper, {Scheduler, :stop}, Standby, Worker, LongPoll, {Peers, :careful}, {Stats, :all}, Mailer, {Tables, :rejoin}, Uploads';
     const files = shop(['names', 'peers', 'stores', 'roster'], children);
@@ -57,7 +60,7 @@ describe('netsplit drill', { concurrency: 3 }, () => {
     assert.ok(report.drills[0].watched.views.includes("Mnesia's running nodes"));
   });
 
-  test('a shutdown that hangs', async () => {
+  test('reports a shutdown that hangs', async () => {
     await drill(
       shop(['peers'], 'Handoff'),
       'rolling',
@@ -67,7 +70,7 @@ describe('netsplit drill', { concurrency: 3 }, () => {
     );
   });
 
-  test('correct designs meet and restart, and keep their state', async () => {
+  test('correct designs keep their state in the meet and rolling scenarios', async () => {
     const files = shop(['names', 'stores'], 'Keeper, {Scheduler, :stop}, Standby, {Orders, :union}');
     await drill(files, 'meet rolling', [], '--nodes', '2', '--setup', 'Orders.add(1)', '--observe', 'Orders.all()');
   });
@@ -88,7 +91,7 @@ describe('netsplit drill', { concurrency: 3 }, () => {
     assert.deepEqual([acknowledged > 0, indeterminate > 0, lost, duplicated], [true, true, 0, 0]);
   });
 
-  test('after a cut: a twin, a split Mnesia, a timeout and lost writes', async () => {
+  test('reports a duplicate singleton, a split Mnesia, a timeout crash and lost writes after a cut', async () => {
     const files = shop(['names', 'peers', 'stores'], '{Scheduler, :ignore}, {Tables, :stay}, Stats, Mailer, {Orders, :first_node_wins}');
     const expected = [
       twin,
@@ -103,12 +106,12 @@ describe('netsplit drill', { concurrency: 3 }, () => {
     assert.deepEqual(JSON.parse(rendered.stdout).findings, report.findings);
   });
 
-  test('a merge that appends applies writes twice', async () => {
+  test('reports duplicated writes in a store that merges by appending', async () => {
     const expected = [`drill-write-duplicated ${at('stores', '# adds an order')}`];
     await drill(shop(['stores'], '{Orders, :append}'), 'kill', expected, ...orders);
   });
 
-  test('a lease that is not checked has two holders after a freeze', async () => {
+  test('a lease that never expires has two holders after a freeze', async () => {
     const { messages } = await drill(shop(['lease'], '{Lease, expires: false}'), 'freeze', twoLeaders, ...leader);
     assert.match(messages, /^Split brain after frozen node \w wakes up/);
   });
@@ -118,7 +121,7 @@ describe('netsplit drill', { concurrency: 3 }, () => {
     assert.match(messages, /^Split brain after the clock of node \w is stepped/);
   });
 
-  test('in an umbrella, no node takes over a singleton', async () => {
+  test('reports a singleton that no node takes over, in an umbrella', async () => {
     const files = {
       'mix.exs': 'defmodule Umbrella.MixProject do\n  use Mix.Project\n  def project, do: [apps_path: "apps"]\nend\n',
       'apps/web/mix.exs': mixExs('web', { project: 'build_path: "../../_build", deps: [{:shop, in_umbrella: true}]' }),
@@ -128,21 +131,21 @@ describe('netsplit drill', { concurrency: 3 }, () => {
     assert.equal(messages, 'Billing has no registered process after node a is killed: no node takes over, so calls to it fail.');
   });
 
-  test('writes exit on healthy nodes while one drains', async () => {
+  test('reports writes that fail on healthy nodes while another node drains', async () => {
     const flags = ['--nodes', '2', '--write', 'Drain.add(i)', '--observe', 'Orders.all()'];
     const files = shop(['roster', 'stores'], 'Drain, {Orders, :union}');
     const { report } = await drill(files, 'rolling', [`drill-calls-fail ${at('roster', '# needs every node')}`], ...flags);
     assert.match(report.findings[0].drill.details[1], /calls on node \w: \(exit\) .*no process/);
   });
 
-  test('a list keeps a killed node, but not a remote shell; its secret is masked', async () => {
+  test('reports a killed node that stays listed, ignores a remote shell, and masks secrets', async () => {
     const expected = [`drill-dead-node-listed ${at('roster', '# lists the nodes')}`];
     const { root, report } = await drill(shop(['roster'], 'Directory'), 'console kill', expected, '--observe', 'Directory.nodes()');
     assert.equal(report.drills[0].scenarios[0].status, 'passed');
     assert.doesNotMatch(readFileSync(`${root}/h.json`, 'utf8'), /hunter2/);
   });
 
-  test('`eventually` sees that a console of another name stays listed', async () => {
+  test('an `eventually` invariant catches a custom-named console that stays listed', async () => {
     const lines = 'console_name "debug"\n  eventually "current", Enum.sort(Directory.nodes().members) == Enum.sort([node() | Node.list()])';
     const files = {
       ...shop(['roster'], 'Directory'),
@@ -152,35 +155,35 @@ describe('netsplit drill', { concurrency: 3 }, () => {
     assert.equal(messages, 'Invariant "current" does not become true on nodes a and b when a node without the application leaves.');
   });
 
-  test('a node that is not let back in', async () => {
+  test('reports a restarted node that cannot rejoin', async () => {
     await drill(shop(['peers'], 'Bouncer'), 'kill', ['drill-views-differ lib/shop.ex:2']);
   });
 
-  test('nodes that meet keep a twin', async () => {
+  test('reports a singleton that still runs twice after separate nodes connect', async () => {
     await drill(shop(['names'], '{Scheduler, :ignore}, Standby'), 'meet', [twin]);
   });
 
-  test('nodes that meet wait for each other', async () => {
+  test('reports a deadlock when two nodes connect', async () => {
     await drill(shop(['peers'], 'Greeter'), 'meet', [`drill-deadlock ${at('peers', '# waits for its peer')}`], '--nodes', '2');
   });
 
-  test('state is lost at a restart', async () => {
+  test('reports state that is lost when a node restarts', async () => {
     const flags = ['--setup', 'Flags.put_everywhere(:on)', '--observe', 'Flags.get()'];
     await drill(shop(['stores'], ''), 'kill', [`drill-state-lost ${at('stores', '# reads the flag')}`], ...flags);
   });
 
-  test('state is local to a node', async () => {
+  test('reports state that exists on only one node', async () => {
     const flags = ['--setup', 'Flags.put(:on)', '--observe', 'Flags.get()'];
     await drill(shop(['stores'], ''), 'boot', [`drill-state-differs ${at('stores', '# reads the flag')}`], ...flags);
   });
 
-  test('a console ends the application, and its crashes are steps of that', async () => {
+  test('reports an application exit caused by a remote console, with the crashes as its steps', async () => {
     const expected = [`drill-application-exits ${at('peers', '# asks a peer')}`];
     const { report } = await drill(shop(['peers'], '{Peers, :trusting}'), 'console', expected);
     assert.match(JSON.stringify(report.findings[0].drill.steps), /Peers crashes.*too many restarts of Peers/);
   });
 
-  test('the second node cannot boot', async () => {
+  test('reports a second node that cannot boot', async () => {
     await drill(shop(['names'], 'Billing'), 'boot', [`drill-boot-fails ${billing}`]);
   });
 });

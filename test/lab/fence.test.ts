@@ -11,7 +11,10 @@ import { netsplit } from '../support/race';
 
 const root = writeProject(shop(['routes'], 'Depot'));
 
-/** A boot connects to the store. Anything else that arrives is listed. */
+/**
+ * Sets up local listeners and a folder outside the project. `run` reports all traffic and file changes as `effects`, except connections to
+ * the store, which every boot opens.
+ */
 async function world(t: TestContext, more = {}) {
   const arrived: string[] = [];
   const outside = writeProject({ kept: 'mine', other: 'mine' });
@@ -35,7 +38,7 @@ async function world(t: TestContext, more = {}) {
 }
 
 describe('the fence', () => {
-  test('an explored call that meets it is dropped and named, unless --explore-with names it', async (t) => {
+  test('an explored call that the fence blocks is dropped and listed, unless --explore-with allows it', async (t) => {
     const { env, run } = await world(t, { TELL_NODEDOWN: '1' });
     const flags = '--explore --explore-without Routes --explore-with Depot.note --scenario kill --nodes 2';
     const { status, report, effects } = await run('drill', ...flags.split(' '));
@@ -55,7 +58,7 @@ describe('the fence', () => {
     );
   });
 
-  test('with --offline no route gets through, and the drill is inconclusive', async (t) => {
+  test('--offline blocks sockets, programs and file writes, and makes the drill inconclusive', async (t) => {
     const { run } = await world(t);
     const setup = 'true = Enum.all?(Routes.sockets(), &match?({:error, _}, &1)); Routes.programs(); Routes.files()';
     const { status, report, effects } = await run('drill', '--offline', '--scenario', 'boot', '--nodes', '2', '--setup', setup);
@@ -64,10 +67,10 @@ describe('the fence', () => {
     assert.match(scenario.reason, /^The application tried to connect to 127\.0\.0\.1:\d+, .* the fence stopped it\. Stub .*--offline\.$/);
   });
 
-  test('with --offline a race whose call meets it is inconclusive, and another passes', async (t) => {
+  test('with --offline, races with blocked calls are inconclusive, and other races pass', async (t) => {
     const { run } = await world(t);
     const race = (name: string) => `race "${name}" do\n  a Depot.${name}(1)\n  b Depot.${name}(1)\nend\n`;
-    // Like a client that goes on trying after its race has ended.
+    // Simulates a client that keeps retrying after its race has ended.
     const retrying =
       'race "retry" do\n  a {Routes.connect(), :timer.send_interval(2, Process.whereis(Depot), :flush)}\n  b Depot.keep(1)\nend\n';
     writeProject({ 'test/netsplit/depot.race.exs': race('post') + retrying + race('keep') }, root);

@@ -1,4 +1,4 @@
-/** However the application finds a path, it reads the user's file there and writes to a copy. */
+/** Tests file isolation: however the application builds a path, reads see the user's file and writes go to a copy. */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { lstatSync, mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync, truncateSync } from 'node:fs';
@@ -33,7 +33,7 @@ const library = (name: string, body: string) =>
 const plain = library('plain', 'def file, do: Application.app_dir(:plain, "priv/data.txt")\ndef source, do: __ENV__.file');
 const located = library('located', 'def file, do: Path.expand("../priv/data.txt", __DIR__)');
 
-/** By the way in which it is found, a file that holds `seed`. */
+/** Maps each way of building a path to an Elixir expression for a file that contains `seed`. */
 const paths = {
   relative: '"data/relative.txt"',
   '__DIR__ in an attribute': '@dir',
@@ -143,13 +143,13 @@ async function runRepository(t: TestContext, PATH: string | undefined): Promise<
   symlinkSync(path.join(elsewhere, 'volume'), path.join(root, 'volume'));
   truncateSync(path.join(root, 'models/large.bin'), 30e6);
   commit(top);
-  // As long as on macOS.
+  // Make TMPDIR as long as it is on macOS.
   const TMPDIR = path.join(temporaryDirectory(), 'x'.repeat(60)).slice(0, 56);
   mkdirSync(TMPDIR);
   const COMPILATIONS = path.join(temporaryDirectory(), 'log');
   const checkout = path.join(temporaryDirectory(), 'link');
   symlinkSync(root, checkout);
-  // With the colon it is no path, and stays as it is, like a literal in the code.
+  // The leading colon keeps the lab from rewriting the value as a path, so it behaves like a literal in the code.
   const variables = { SHOP_FILE: path.join(checkout, 'data/variable.txt'), CHECKOUT: `:${checkout}` };
   const env = { PATH, TMPDIR, COMPILATIONS, HOME: writeProject({ '.shop_key': 'key' }), ...variables };
   execFileSync('mix', ['do', 'deps.get,', 'compile'], { cwd: root, env: { ...labEnv, ...env, MIX_ENV: 'test' }, stdio: 'pipe' });
@@ -164,7 +164,7 @@ async function runRepository(t: TestContext, PATH: string | undefined): Promise<
   const [a, b] = [nodes[0]!, nodes[1]!];
   await lab.start(nodes);
 
-  await t.test('each node reads the files, and writes to its own', async () => {
+  await t.test("each node reads the project's files, and writes to its own copies", async () => {
     await a.eval('Shop.write("a"); Shop.shell("printf a >")');
     await assertReads(a, 'a');
     await assertReads(b, 'seed');
@@ -180,14 +180,14 @@ async function runRepository(t: TestContext, PATH: string | undefined): Promise<
     );
   });
 
-  await t.test('an empty path names no file', async () => {
+  await t.test('an empty path gives :enoent', async () => {
     assert.equal(
       await b.eval('{File.stat(""), File.ls(""), :file.read_file([])}'),
       '{{:error, :enoent}, {:error, :enoent}, {:error, :enoent}}',
     );
   });
 
-  await t.test('they run the same code, so a closure can cross', async () => {
+  await t.test('the nodes run identical code, so a closure works on another node', async () => {
     assert.equal(await a.eval(':erpc.call(hd(Node.list()), Shop.closure())'), JSON.stringify(path.join(root, 'data')));
   });
 
@@ -197,7 +197,7 @@ async function runRepository(t: TestContext, PATH: string | undefined): Promise<
     assert.equal(lab.project.projectFile, null, 'a mix.exs that runs code is evaluated on each node');
   });
 
-  await t.test("a dependency is compiled again only if its code names the user's directory", () => {
+  await t.test("a dependency is recompiled only if its code embeds the user's directory", () => {
     assert.equal(readFileSync(COMPILATIONS, 'utf8'), 'located ');
   });
 
@@ -208,17 +208,17 @@ async function runRepository(t: TestContext, PATH: string | undefined): Promise<
     );
   });
 
-  await t.test('large ignored folders are empty, and the run says so', async () => {
+  await t.test('large ignored folders appear empty, with a notice', async () => {
     assert.equal(await b.eval('Enum.map(~w(uploads cache models), &File.ls!/1)'), '[[], [], []]');
     assert.match(lab.notices.join(), /^Not copied, .*: cache, models, uploads and vendor\. .* as empty\. .* pass --copy cache\.$/);
   });
 
-  await t.test('the temporary directory has room for a Unix socket', async () => {
+  await t.test("the temporary directory's path is short enough for a Unix socket", async () => {
     const socket = `Path.join(System.tmp_dir!(), "${'s'.repeat(50)}")`;
     assert.equal(await b.eval(`{byte_size(${socket}) < 104, elem(:gen_tcp.listen(0, ifaddr: {:local, ${socket}}), 0)}`), '{true, :ok}');
   });
 
-  await t.test('mix test writes to the mirror', async () => {
+  await t.test("mix test can write files in the lab's copy of the project", async () => {
     const { status, output } = await lab.mixTest({ args: [] });
     assert.equal(status, 0, output);
   });
@@ -226,7 +226,7 @@ async function runRepository(t: TestContext, PATH: string | undefined): Promise<
   await lab.close();
   assert.deepEqual(state(), before);
 
-  await t.test('the next run has what compiling wrote and what the user changed, but not what ran wrote', async () => {
+  await t.test("the next run sees compile-time output and the user's edits, but not files written at runtime", async () => {
     rmSync(path.join(root, '.env'));
     writeProject({ '../VERSION': '1.2.4' }, root);
     const next = await openTestLab(root, { env, copies: [path.join(root, 'uploads')] });
@@ -240,8 +240,8 @@ async function runRepository(t: TestContext, PATH: string | undefined): Promise<
   });
 }
 
-test('a repository', (t) => runRepository(t, process.env.PATH));
-test('a repository on a recent Elixir', { skip: skipRecent }, (t) => runRepository(t, recentPath));
+test("the lab isolates a repository's files", (t) => runRepository(t, process.env.PATH));
+test("the lab isolates a repository's files on a recent Elixir", { skip: skipRecent }, (t) => runRepository(t, recentPath));
 
 const counter = {
   'mix.exs': mixExs('shop'),
@@ -249,7 +249,7 @@ const counter = {
   'test/netsplit/shop.race.exs': 'race "add" do\n  a Shop.add()\n  observe :persistent_term.get(:n, 0) > 0\n  nodes 1\nend\n',
 };
 
-test('a damaged cache is made again, also inside the project; hidden files beside race files are skipped', async () => {
+test('a damaged cache inside the project is rebuilt, and hidden files next to race files are skipped', async () => {
   const root = writeProject({ ...counter, 'test/netsplit/._shop.race.exs': '\0\u0005\u0016\u0007' });
   symlinkSync('someone@host.123', path.join(root, 'test/netsplit/.#shop.race.exs'));
   const XDG_CACHE_HOME = path.join(root, '.cache');
@@ -274,7 +274,7 @@ test('a damaged cache is made again, also inside the project; hidden files besid
   }
 });
 
-test('a race file that is too large, and a folder to copy that does not exist', async () => {
+test('an oversized race file or a missing --copy folder exits with 2', async () => {
   const root = writeProject(counter);
   truncateSync(path.join(root, 'test/netsplit/shop.race.exs'), 3e9);
   const large = await startRace(root, []).ended;

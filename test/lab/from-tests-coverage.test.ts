@@ -1,4 +1,7 @@
-/** What `netsplit race` says that it covered, on a real PostgreSQL: every write of the tests is accounted for, and a saved race does not expire. */
+/**
+ * Tests the coverage report of `netsplit race` on a real PostgreSQL: every write of the tests is accounted for, and a saved race does not
+ * expire.
+ */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
@@ -13,7 +16,7 @@ const postgres = await startPostgres();
 after(() => postgres.stop());
 psql(postgres, 'postgres', 'CREATE DATABASE shop_test');
 
-// In the shared cache, the run a year later would remove the builds of running tests as expired.
+// Use a private cache: the run with its clock a year ahead would expire other tests' builds in the shared one.
 const XDG_CACHE_HOME = temporaryDirectory();
 
 const source = `defmodule Shop do

@@ -120,7 +120,7 @@ const root = writeProject({
     end`,
 });
 
-test('a race that the tests of an umbrella lead to is reported and saved, and passes after the fix', async () => {
+test("a race found from an umbrella's tests is reported and saved, and passes after the fix", async () => {
   const found = await race(root, '--from-tests', '--save');
   assert.equal(found.status, 1, found.stderr);
   const { findings, scenarios, unexercised, coverage } = found.report;
@@ -263,7 +263,7 @@ const carts = {
     end`,
 };
 
-/** Debian's driver, for an Erlang that does not have it. */
+/** Returns an `ERL_LIBS` directory with Debian's PostgreSQL driver, for an Erlang installation that lacks it. */
 function driverPath(): string {
   const ebin = execFileSync('elixir', ['-e', 'IO.write(Path.dirname(:code.which(:pgsql)))'], { env: labEnv, encoding: 'utf8' });
   const libraries = temporaryDirectory();
@@ -316,11 +316,11 @@ for (const [name, PATH, skip] of [
     const limited = await run('--from-tests', '--max-steps', '2', 'test/carts_test.exs');
     assert.match(limited.coverage.join('\n'), /Skipped \(6\): the calls take more than 2 steps/);
     writeProject({ 'priv/repo/migrations/2_unique.exs': migration('Unique', 'CREATE UNIQUE INDEX ON carts (owner)') }, cwd);
-    // The index alone is no fix: the loser raises.
+    // The unique index alone does not fix the race: the second insert raises.
     assert.match((await run(...saved)).messages, /^Carts\.create\/1 races with itself: a call raises /m);
   });
 
-test('a limit that no test reaches is raced with the answers of a fake, and saved with them', async () => {
+test("a stock limit that no test reaches is raced with a fake's recorded replies, also from the saved file", async () => {
   const project = writeProject({
     ...ectoFiles,
     'mix.exs': mixExs('shop', { project: ectoDependency, application: 'mod: {Shop, []}' }),
@@ -357,7 +357,7 @@ test('a limit that no test reaches is raced with the answers of a fake, and save
   }
 });
 
-test('crashes of a child do not add up over the schedules, so the application does not restart between them', async () => {
+test('child crashes do not accumulate across schedules and restart the application', async () => {
   const starts = path.join(writeProject({}), 'starts');
   const project = writeProject({
     ...ectoFiles,
@@ -401,7 +401,7 @@ test('crashes of a child do not add up over the schedules, so the application do
   assert.equal(readFileSync(starts, 'utf8'), 'ab');
 });
 
-test('what cannot be recorded gets a message', async () => {
+test('--from-tests rejects a project without a Repo, and invalid arguments', async () => {
   const plain = writeProject({ 'mix.exs': mixExs('plain'), 'a.race.exs': '' });
   const cases = [
     [[], /has no Ecto Repo.*--call/],

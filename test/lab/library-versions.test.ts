@@ -1,4 +1,4 @@
-/** The agent with libraries whose shape differs between versions. */
+/** Tests the agent against library APIs that differ between versions. */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import test from 'node:test';
@@ -10,12 +10,12 @@ function evaluate(modules: readonly string[], script: string, env = {}): string 
   return execFileSync('elixir', [...files, '-e', script], { env: { ...labEnv, ...env }, encoding: 'utf8', stdio: 'pipe' });
 }
 
-test('the JSON of a stub is read without Jason, which Req 0.8 does not bring', { skip: skipRecent }, () => {
+test("a stub's JSON response is decoded without Jason, which Req 0.8 does not depend on", { skip: skipRecent }, () => {
   const conn = '%{status: 200, resp_headers: [{"content-type", "application/json; charset=utf-8"}], resp_body: "[1]"}';
   assert.equal(evaluate(['outside'], `IO.inspect(elem(Netsplit.Outside.response(${conn}), 1).body)`, { PATH: recentPath }), '[1]\n');
 });
 
-test('a retry through `perform_job/3`, the only one before Oban 2.19, is a job with its next attempt', () => {
+test("a retry through `perform_job/3` increments the job's attempt (Oban before 2.19)", () => {
   const script = `defmodule Oban.Job, do: defstruct(id: nil, attempt: 0, max_attempts: 20)
     alias Netsplit.Race.{Pause, Retry}
     :ets.new(Pause.Run, [:named_table])

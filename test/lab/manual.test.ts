@@ -1,4 +1,4 @@
-/** The manual's walk through examples/polls: its commands are run on a copy, and print what it shows. */
+/** Runs the examples/polls walkthrough of docs/lab.md on a copy, and compares the output with the page. */
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { cpSync, readFileSync, symlinkSync } from 'node:fs';
@@ -37,7 +37,7 @@ test('a new user sees a race, applies the fix and sees it pass', () => {
   assert.equal(passed.slice(0, pass.length), pass);
 });
 
-test('the line that --save and the manual give stops the warning of a recent mix test', { skip: skipRecent }, () => {
+test('the advised `test_ignore_filters` line silences the mix test warning on a recent Elixir', { skip: skipRecent }, () => {
   const cwd = writeProject({ 'test/netsplit/polls.drill.exs': '' });
   cpSync('examples/polls', cwd, { recursive: true });
   const warnings = () => {

@@ -1,4 +1,4 @@
-/** The examples in the assistants' method reproduce the bugs of examples/polls and examples/election, with the method's own commands. */
+/** Tests that the examples and commands in the skill for coding assistants reproduce the bugs of examples/polls and examples/election. */
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { cpSync } from 'node:fs';
@@ -13,7 +13,7 @@ for (const [command, project, failure] of [
   ['race', 'polls', /one of two updates is lost/],
   ['drill', 'election', /Two leaders/],
 ] as const) {
-  test(`the method's ${command} file fails on examples/${project}`, async () => {
+  test(`the skill's example ${command} file finds the bug in examples/${project}`, async () => {
     const [, line = assert.fail(), file = ''] = new RegExp(`^netsplit (${command} .* (\\S+))$`, 'm').exec(skill()) ?? [];
     const cwd = writeProject({ [file]: examples.find((text) => text.includes(`\n${command} "`)) ?? assert.fail() });
     cpSync(`examples/${project}`, cwd, { recursive: true });

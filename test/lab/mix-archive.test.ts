@@ -1,4 +1,7 @@
-/** `mix netsplit` from an archive does what the command line does. The newest Elixir builds it, which is the harder case for the oldest. */
+/**
+ * Tests that `mix netsplit` from an archive behaves like the CLI. The archive is built with the newest Elixir, the harder case for the
+ * oldest to load.
+ */
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
@@ -29,7 +32,7 @@ const root = writeProject({
   'apps/shop/lib/broken.ex': 'raise "compiled"',
   'apps/shop/lib/a "b" $c é日本.ex': faulty,
 });
-// Every byte value occurs, and gzip notices any that is lost or changed.
+// The gzip data contains every byte value, and its checksum detects any corruption of stdin.
 writeFileSync(path.join(root, 'log.gz'), gzipSync(randomBytes(600_000).toString('hex').replace(/.{60}/g, '$&\n')));
 
 for (const { name, skip, env } of toolchains)
@@ -53,7 +56,7 @@ for (const { name, skip, env } of toolchains)
         assert.ok(!existsSync(path.join(root, '_build')));
       });
 
-    test('an alias runs it several times, and stops at findings', () => {
+    test('a Mix alias can run netsplit several times, and stops when there are findings', () => {
       const { status, stdout, stderr } = shell('LC_ALL=C mix precommit', root, env);
       assert.match(stderr, /No findings/);
       assert.match(stdout, /^\d+\.\d+\.\d+\ncontinued.*quorum-half-is-not-majority/s);
@@ -75,7 +78,7 @@ for (const { name, skip, env } of toolchains)
       assert.equal((await server.ended).status, 0);
     });
 
-    test('the wizard asks in colour, and leaves the input to the next task', async () => {
+    test('the wizard prompts in colour, and leaves stdin usable for the next Mix task', async () => {
       const terminal = inTerminal('mix design', root, env);
       await terminal.until(/\[1mWhat is it/);
       for (let line = 'cart\r'; (await terminal.until(/\[3G|next\? /)) === '[3G'; line = '\r') terminal.type(line);
@@ -85,7 +88,7 @@ for (const { name, skip, env } of toolchains)
       assert.equal(status, 0);
     });
 
-    test('Ctrl-C ends it with 130, and the terminal is as before', async () => {
+    test('Ctrl-C exits with 130 and restores the terminal settings', async () => {
       const terminal = inTerminal('stty -g; mix netsplit doctor -; echo "status $?"; stty -g', root, env);
       const settings = await terminal.until(/^\S+\r\n/);
       await terminal.until(/Ctrl-D/);
@@ -95,7 +98,7 @@ for (const { name, skip, env } of toolchains)
     });
   });
 
-test('without Node, or with an old one, it says what to install', () => {
+test('mix netsplit explains what to install if Node is missing or too old', () => {
   const bin = writeProject({ 'old/node': '#!/bin/sh\necho v20.9.0' });
   chmodSync(path.join(bin, 'old/node'), 0o755);
   succeeds('ln -s $(type -P mix elixir erl dirname basename readlink sed) .', bin, oldest.env);
@@ -108,22 +111,24 @@ test('without Node, or with an old one, it says what to install', () => {
   }
 });
 
-test('mix help describes it', () => assert.match(succeeds('mix help netsplit', temporaryDirectory(), oldest.env), /mix netsplit --help/));
+test('`mix help netsplit` describes the task', () =>
+  assert.match(succeeds('mix help netsplit', temporaryDirectory(), oldest.env), /mix netsplit --help/));
 
-test('a target that the compiler has dropped gives way to its oldest', () => assert.equal(oldestTargetOtp(oldest.env, 18), 22));
+test('an OTP target that the compiler no longer supports falls back to its oldest supported one', () =>
+  assert.equal(oldestTargetOtp(oldest.env, 18), 22));
 
-test('without Elixir the archive is left out, and no stale one stays', () => {
+test('without Elixir, no archive is built and a stale one is deleted', () => {
   const stale = path.join(writeProject({ 'stale.ez': '' }), 'stale.ez');
   assert.match(writeMixArchive(folder, stale, { PATH: temporaryDirectory() }) ?? '', /needs Elixir/);
   assert.ok(!existsSync(stale));
 });
 
-test('its source is formatted and compiles without warnings', () => {
+test('the Mix package is formatted and compiles without warnings', () => {
   const env = { ...oldest.env, MIX_HOME: temporaryDirectory(), MIX_BUILD_PATH: temporaryDirectory() };
   succeeds('mix do compile --warnings-as-errors + format --check-formatted', 'mix', env);
 });
 
-test('input that the command left is discarded to its end, although Node made the pipe non-blocking', async () => {
+test('run.sh drains unread input, even after Node made the pipe non-blocking', async () => {
   const command = [process.execPath, '-e', 'new net.Socket({ fd: 3, readable: true, writable: false }).unref()'];
   const child = spawn('/bin/sh', ['mix/priv/run.sh', ...command], { stdio: ['ignore', 'ignore', 'ignore', 'pipe', 'pipe'] });
   const [exited, input, packets] = [once(child, 'exit'), child.stdio[3] as Duplex, child.stdio[4] as Duplex];

@@ -19,7 +19,7 @@ const umbrella = {
     config :shop, node: node(), apps: Umbrella.project()[:apps_path]
     config :web, Web.Endpoint, http: [port: 1], server: true`,
   'data/seed.txt': 'seed',
-  // Stands in for libcluster.
+  // A libcluster stub.
   'vendor/libcluster/mix.exs': mixExs('libcluster'),
   'vendor/libcluster/lib/supervisor.ex': `defmodule Cluster.Supervisor do
     def child_spec(argument), do: %{id: __MODULE__, start: {__MODULE__, :start_link, [argument]}}
@@ -71,13 +71,13 @@ async function runUmbrella(t: TestContext, PATH: string | undefined): Promise<vo
     assert.equal(await b.eval('Protocol.consolidated?(Enumerable)'), 'true');
   });
 
-  await t.test('they share one compiled mix.exs, and Mix has it as the project', async () => {
+  await t.test('the nodes share one compiled mix.exs, loaded as the current Mix project', async () => {
     assert.notEqual(lab.project.projectFile, null);
     const project = '{Mix.Project.get(), Application.get_env(:shop, :apps), Mix.Project.project_file() == Path.expand("mix.exs")}';
     assert.equal(await b.eval(project), '{Umbrella, "apps", true}');
   });
 
-  await t.test('requests, replies, events and errors', async () => {
+  await t.test('the agent protocol carries requests, replies, events and errors', async () => {
     const value = { text: 'é "\\\n\u2028😀', numbers: [0, -1, 2 ** 40, -(2 ** 40), 0.5], nothing: null, nested: { yes: true, none: [] } };
     const events: unknown[] = [];
     a.on(event('echoed'), (data) => events.push(data));
@@ -88,7 +88,7 @@ async function runUmbrella(t: TestContext, PATH: string | undefined): Promise<vo
     await assert.rejects(a.call(request<object>('Netsplit.Node', 'eval'), { code: 'Process.sleep(:infinity)' }, 1), /did not answer/);
   });
 
-  await t.test('they listen only on loopback, and the cookie is in no argument, variable or output', async () => {
+  await t.test('nodes listen only on loopback, and the cookie does not leak into arguments, variables or output', async () => {
     const sockets = `for port <- Port.list(), Port.info(port, :name) == {:name, ~c"tcp_inet"}, uniq: true, do: elem(elem(:inet.sockname(port), 1), 0)`;
     assert.equal(await a.eval(sockets), '[{127, 0, 0, 1}]');
     const cookie = JSON.parse(await a.eval('to_string(Node.get_cookie())'));
@@ -100,7 +100,7 @@ async function runUmbrella(t: TestContext, PATH: string | undefined): Promise<vo
   });
 
   const files = '["data/new.txt", Application.get_env(:shop, :data) <> "/other.txt", Application.app_dir(:shop, "priv/new.txt")]';
-  await t.test('relative paths and priv can be read, and each node writes to its own', async () => {
+  await t.test('relative paths and priv are readable, and each node writes to its own copy', async () => {
     assert.equal(
       await b.eval('{File.read!("data/seed.txt"), File.read!(Application.app_dir(:shop, "priv/prices.txt"))}'),
       '{"seed", "tea"}',
@@ -109,7 +109,7 @@ async function runUmbrella(t: TestContext, PATH: string | undefined): Promise<vo
     assert.equal(await b.eval(`{File.read!("data/seed.txt"), Enum.any?(${files}, &File.exists?/1)}`), '{"seed", false}');
   });
 
-  await t.test('a restart forgets processes, environment and new files, and can leave a node out', async () => {
+  await t.test('a restart resets processes, application environment and new files, and can omit a node', async () => {
     await a.eval('Agent.update(Shop, & &1 + 1); Application.put_env(:shop, :env, :changed); Node.set_cookie(:own)');
     await lab.stop();
     await lab.start([a]);
@@ -120,7 +120,7 @@ async function runUmbrella(t: TestContext, PATH: string | undefined): Promise<vo
     assert.equal(await a.eval('Node.list()'), '[:"b@127.0.0.1"]');
   });
 
-  await t.test('mix test runs the tests of a child without its alias, between two hooks', async () => {
+  await t.test("mix test runs an umbrella child's tests without its alias, between the beforeStart and afterTests hooks", async () => {
     const evaluate = request<{ code: string }, string>('Netsplit.Node', 'eval');
     const seen: string[] = [];
     const options = {
@@ -134,7 +134,7 @@ async function runUmbrella(t: TestContext, PATH: string | undefined): Promise<vo
     assert.deepEqual(seen, ['[WebTest]', '[ShopTest, WebTest]']);
   });
 
-  await t.test('a node that dies rejects its requests, and there is a limit on nodes', async () => {
+  await t.test('requests to a node that exits are rejected, and at most 9 nodes can boot', async () => {
     await assert.rejects(b.eval('System.halt(3)'), /node b exited unexpectedly with status 3/);
     await assert.rejects(lab.boot(9), /at most 9 nodes/);
   });
@@ -147,11 +147,11 @@ async function runUmbrella(t: TestContext, PATH: string | undefined): Promise<vo
   );
 }
 
-test('an umbrella', (t) => runUmbrella(t, process.env.PATH));
-test('an umbrella on a recent Elixir', { skip: skipRecent }, (t) => runUmbrella(t, recentPath));
+test('lab nodes run an umbrella project', (t) => runUmbrella(t, process.env.PATH));
+test('lab nodes run an umbrella project on a recent Elixir', { skip: skipRecent }, (t) => runUmbrella(t, recentPath));
 
-test("the lab's build starts again when the user deletes or rebuilds theirs, and only then", async () => {
-  // Mix cannot see that this module is stale.
+test("the lab's build is discarded only when the user deletes or force-recompiles their own", async () => {
+  // This module reads a variable at compile time, so Mix cannot detect that it is stale.
   const root = writeProject(
     {
       'mix.exs': mixExs('shop'),
@@ -183,7 +183,7 @@ test("the lab's build starts again when the user deletes or rebuilds theirs, and
   assert.equal(await built('tea'), '"cocoa"');
 });
 
-test('the version of Elixir is kept, unless a shim selects it or the options of the VM have changed', async () => {
+test('Elixir detection is cached, unless a version manager shim is used or the VM options change', async () => {
   const [cache, root] = [temporaryDirectory(), temporaryDirectory()];
   const find = (env = {}) => {
     const run = new Run({ ...labEnv, ...env }, cache, () => {});

@@ -1,4 +1,4 @@
-/** The version of `drill --from`: its files, its build and its nodes. test/hex/previous.test.ts has dependencies and migrations. */
+/** Tests the files, build and nodes of the old version in `drill --from`. test/hex/previous.test.ts covers dependencies and migrations. */
 import assert from 'node:assert/strict';
 import { chmodSync, rmSync, utimesSync } from 'node:fs';
 import path from 'node:path';
@@ -39,7 +39,7 @@ release('2.0.0', versioned('new'), top);
 for (const name of ['moved', 'gone']) rmSync(path.join(root, `lib/${name}.ex`));
 writeProject({ 'lib/é moved.ex': `# A\n# B\n${moved}`, 'priv/repo/migrations/2_drop.exs': '# Why\n\n  remove :name\n' }, root);
 
-test('a ref that cannot be used is refused with what to do', async () => {
+test('an unusable Git ref is rejected with an explanation', async () => {
   const shallow = temporaryDirectory();
   git(shallow, 'clone', '--depth=1', `file://${top}`, '.');
   await assert.rejects(checkRef(writeProject({ 'mix.exs': '' }), labEnv, 'main'), /not in a git repository/);
@@ -49,7 +49,7 @@ test('a ref that cannot be used is refused with what to do', async () => {
   await assert.rejects(checkRef(path.join(shallow, 'app'), labEnv, 'HEAD~1'), /git fetch --unshallow/);
 });
 
-test('a node changes between the versions with its data, and the repository stays untouched', async () => {
+test('a node keeps its data files when it switches versions, and the repository is not modified', async () => {
   writeProject({ '.git/hooks/post-index-change': `#!/bin/sh\ntouch ${top}/hooked` }, top);
   chmodSync(path.join(top, '.git/hooks/post-index-change'), 0o755);
   utimesSync(path.join(root, 'lib/same.ex'), 1e9, 1e9);

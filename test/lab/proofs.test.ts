@@ -1,4 +1,4 @@
-/** The first edit of a rule cures its bug on real nodes: the proofs that need only Elixir. */
+/** Tests on real nodes that a rule's first edit fixes its bug. Only proofs that need nothing but Elixir run here. */
 import { cpSync } from 'node:fs';
 import test from 'node:test';
 import { batchesOf } from '../proofs/list';

@@ -1,4 +1,4 @@
-/** What the agent takes a call of a mock to do at the provider. */
+/** Tests how the agent classifies a call to a mocked external provider: as a read, an idempotent write or a creation. */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import test from 'node:test';
@@ -44,7 +44,7 @@ const kinds = {
   ],
 };
 
-test('a call reads, sets or creates by its name', () => {
+test('provider calls are classified as reads, sets or creates by their name and arguments', () => {
   const cases = Object.entries(kinds).flatMap(([kind, calls]) => calls.map((call) => [call, kind]));
   const script = cases.map(([call]) => `IO.puts(Netsplit.Outside.Provider.of_call(Mock, ${call}).kind)`).join('\n');
   const files = ['replay', 'outside/provider'].flatMap((name) => ['-r', `lab/agent/lib/netsplit/${name}.ex`]);

@@ -67,7 +67,7 @@ interface Result {
   readonly failures: readonly { readonly severity: string; readonly steps: readonly { label: string }[] }[];
 }
 
-test('failures are ranked, placed and worded', async (t) => {
+test('race failures get the right severity, location and message', async (t) => {
   const postgres = await startPostgres();
   t.after(() => postgres.stop());
   const race = (...args: string[]) => netsplit(root, ['race', '--format', 'events', ...args], { env: postgres.env });
@@ -89,13 +89,13 @@ test('failures are ranked, placed and worded', async (t) => {
   const withItself = (name: string) => scenarios.find((scenario) => scenario.name === `Shop.${name} with itself`);
   const statusOf = (name: string) => withItself(name)?.status;
 
-  await t.test('a stale argument is reported where it is checked, and the write is related', () => {
+  await t.test('a stale argument is reported where it is checked, with the write as a related location', () => {
     assert.match(at('finish').message, /`counts\.parts` goes from \d+ to \d+ .* uses `state` of an argument .* Netsplit loads it/);
     assert.ok(at('finish').related.some(({ range }) => range.start.line === lineOf('the write of finish')));
     assert.match(at('bill').message, /`invoices` rows? where (?:a|any) serial order creates \w+\. This line uses `state` of an argument/);
   });
 
-  await t.test('two successes are an error if the calls differ or use something up', () => {
+  await t.test('two successful calls are an error if the calls differ or consume a resource', () => {
     for (const name of ['assign', 'adopt', 'award', 'rent', 'log_in'])
       assert.match(`${at(name).severity} ${at(name).message}`, /^error .* both calls succeed/);
     assert.deepEqual([statusOf('cancel/1'), statusOf('assign/2')], ['passed', 'passed']);
@@ -103,7 +103,7 @@ test('failures are ranked, placed and worded', async (t) => {
     assert.match(`${at('collect').severity} ${at('collect').message}`, /^error Shop\.collect\/1 races with Shop\.finish\/1: both/);
   });
 
-  await t.test('a tie is information, and nothing harmless hides a lost update', () => {
+  await t.test('a tie is only `info`, and a harmless difference does not mask a lost update', () => {
     assert.deepEqual(
       [at('add_step').severity, at('add_counted_step, the tie').severity, statusOf('add_step/0')],
       ['info', 'info', 'passed'],
@@ -114,7 +114,7 @@ test('failures are ranked, placed and worded', async (t) => {
     assert.equal(findings.length, 14);
   });
 
-  await t.test('comments, strings, CTEs and functions do not hide what a statement does', () => {
+  await t.test('SQL statements are labelled correctly despite comments, strings, CTEs and functions', () => {
     const labelsOf = (name: string) => [...new Set(withItself(`${name}/0`)?.failures[0]?.steps.map(({ label }) => label))];
     assert.deepEqual(labelsOf('invoice'), ['SELECT invoices', 'INSERT invoices']);
     assert.deepEqual(labelsOf('add_counted_step').slice(2), ['SELECT counts', 'SELECT (writes counts)']);
@@ -124,7 +124,7 @@ test('failures are ranked, placed and worded', async (t) => {
   const read = (file: string) => readFileSync(path.join(root, file), 'utf8');
   const saved = (name: string) => `test/netsplit/shop_${name}.race.exs`;
 
-  await t.test('no report has a secret, and the saved file has it', () => {
+  await t.test('secrets are masked in reports, but kept in the saved race file', () => {
     for (const text of [stdout, stderr, read('out.txt'), read('out.sarif')]) assert.ok(!text.includes(secret));
     assert.match(read('out.txt'), /call b: \{:ok, "\*\*\*"\}; in a serial order: nil/);
     assert.deepEqual([at('log_in').race.raceFile, at('log_in').race.raceFileWithheld], [undefined, true]);

@@ -1,4 +1,7 @@
-/** Proving edits in the lab, on an umbrella with a real PostgreSQL: each condition of a proof rejects an edit that only it can. */
+/**
+ * Tests how the lab proves fix candidates, on an umbrella with a real PostgreSQL. For each check there is a candidate that only that check
+ * rejects.
+ */
 import assert from 'node:assert/strict';
 import path from 'node:path';
 import test, { after } from 'node:test';
@@ -101,7 +104,7 @@ const edits: Record<string, (text: string) => readonly Edit[]> = {
     edit('no column', handled, text, index('missing')),
     edit('unhandled', atomic, text, index('owner')),
     edit('no index', handled, text),
-    // The random answer of `cart` moves to another line.
+    // The leading newline moves the random return value of `cart` to another line.
     { title: 'index', caveats: [], files: [{ path: file, before: text, after: `\n${shop(handled)}` }, index('owner')] },
   ],
   note(text) {
@@ -120,7 +123,7 @@ async function targetsOf({ results }: RaceReport) {
   }));
 }
 
-test('only an edit that passes every check is proven, on top of the earlier ones, and nothing of the project changes', async () => {
+test('a candidate is proven only if it passes every check on top of earlier fixes, and the project is not modified', async () => {
   const before = stateOf(root);
   const options = { cwd: root, env: { ...labEnv, ...postgres.env }, cache: path.join(cacheHome, 'netsplit'), signal: controller.signal };
   const { fixes = [], stopped } = await race(planFromTests([], root), { ...options, toFix: targetsOf });

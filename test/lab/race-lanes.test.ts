@@ -14,7 +14,7 @@ const postgres = await startPostgres();
 after(() => postgres.stop());
 const skip = laneCount(40, thisMachine()) < 2 && 'this machine has room for one lane';
 
-// The migration draws the id that the application reads at its start, so a lane with other initial rows finds no item.
+// The migration generates a random id that the application reads at startup, so a node pair with different initial rows would find no item.
 const root = writeProject({
   ...ectoFiles,
   'mix.exs': mixExs('shop', { project: ectoDependency, application: 'mod: {Shop.Application, []}' }),
@@ -53,7 +53,7 @@ const root = writeProject({
     end`,
 });
 
-/** The notes on the nodes wait until the events match `awaited`. */
+/** Runs the races. The `note_*` calls block on the nodes until the event output matches `awaited`. */
 async function race(awaited: RegExp, args = ['--time-budget', '2m'], env = {}) {
   const gate = path.join(temporaryDirectory(), 'gate');
   const { status, stdout } = await netsplit(root, ['race', '--from-tests', '--format', 'events', '--call-timeout', '1m', ...args], {
@@ -75,14 +75,14 @@ function assertResults({ status, stdout, events, report }: Awaited<ReturnType<ty
   );
 }
 
-test('two scenarios run at once from the same initial rows, and the report has the order of the plan', { skip }, async () => {
+test('two scenarios run in parallel from the same initial rows, and are reported in plan order', { skip }, async () => {
   const run = await race(/"type":"started"(?:(?!"type":"finished").)*"type":"started"/s);
   assertResults(run);
   const turns = run.events.flatMap(({ type }) => (type === 'started' || type === 'finished' ? type : []));
   assert.match(turns.join(), /started,started/);
 });
 
-test('--serial, one node and a store outside the nodes keep it to one', { skip }, async () => {
+test('--serial, --nodes=1 or a shared external store disables parallel scenarios', { skip }, async () => {
   for (const flag of ['--serial', '--nodes=1']) {
     const { report, stdout } = await race(/planned/, [flag, '--time-budget', '1ms']);
     assert.equal(report.scenarios.length, 40);
@@ -93,7 +93,7 @@ test('--serial, one node and a store outside the nodes keep it to one', { skip }
   assert.doesNotMatch(shared.stdout, /Running up to/);
 });
 
-test('Ctrl-C while the second lane starts leaves no database and no directory', { skip }, async () => {
+test('Ctrl-C while the second node pair starts leaves no database or directory', { skip }, async () => {
   const TMPDIR = temporaryDirectory();
   const { status, stdout } = await netsplit(root, ['race', '--from-tests', '--format', 'events', '--time-budget', '2m'], {
     env: { ...postgres.env, TMPDIR, GATE: path.join(TMPDIR, 'gate').slice(1) },
@@ -104,7 +104,7 @@ test('Ctrl-C while the second lane starts leaves no database and no directory', 
   assert.deepEqual([scratchDatabases(postgres), readdirSync(TMPDIR).filter((name) => name.startsWith('netsplit'))], [[], []]);
 });
 
-test('migrations that work only once on a server leave all scenarios to the first lane', { skip }, async () => {
+test('if migrations can run only once per server, all scenarios run on the first node pair', { skip }, async () => {
   writeProject({ 'priv/repo/migrations/2_role.exs': migration('Role', 'CREATE ROLE reporter') }, root);
   const run = await race(/Running fewer/);
   assertResults(run);

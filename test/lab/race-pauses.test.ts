@@ -1,4 +1,7 @@
-/** Each kind of pause shows its bug, at the line of the stale read, and passes the fix. Correct code that looks odd passes too. */
+/**
+ * Tests each kind of operation at which a race can pause: the bug is reported at the stale read, and both the fix and unusual but correct
+ * code pass.
+ */
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import test from 'node:test';
@@ -8,7 +11,7 @@ import { startPostgres } from '../support/postgres';
 import { fixture, netsplit, verdicts } from '../support/race';
 import { startRedis } from '../support/redis';
 
-test('state in memory and in Redis', async (t) => {
+test('races on in-memory and Redis state are found, and correct variants pass', async (t) => {
   const redis = await startRedis();
   t.after(redis.stop);
   const root = writeProject({
@@ -31,7 +34,7 @@ test('state in memory and in Redis', async (t) => {
   assert.deepEqual(actual, expected);
 });
 
-/** Like Oban in a testing mode, it skips the lock of a unique job. `lock` names the function that does so. */
+/** An Oban stub that skips the unique-job lock in testing mode, as Oban does. `lock` is the name of its locking function. */
 const oban = (lock: string) => `defmodule Oban do
   def insert(repo, key), do: repo.transaction(fn -> Oban.Engines.Basic.insert_unique(%{repo: repo, testing: :manual}, key) end)
 end
@@ -45,7 +48,7 @@ defmodule Oban.Engines.Basic do
   defp ${lock}(_conf, _key), do: true
 end`;
 
-test('SQL', async (t) => {
+test('races on SQL state are found, and correct variants pass', async (t) => {
   const postgres = await startPostgres();
   t.after(() => postgres.stop());
   const root = writeProject({
@@ -87,7 +90,7 @@ test('SQL', async (t) => {
   assert.deepEqual([webhook.rule, webhook.severity], ['race-call-fails', 'warning']);
   assert.deepEqual(scratchDatabases(postgres), []);
 
-  await t.test('more rows than the limit', async () => {
+  await t.test('a database with more rows than --max-rows is rejected', async () => {
     const { status: refused, stderr: why } = await netsplit(root, ['race', '--call', 'Shop.order_new("ann")', '--max-rows', '3'], { env });
     assert.equal(refused, 2);
     assert.match(why, /the database has more than 3 rows\. .*--max-rows/);
@@ -99,7 +102,7 @@ test('SQL', async (t) => {
     return netsplit(root, ['race', '--call', 'Jobs.add("k")'], { env });
   };
 
-  await t.test('Oban takes the lock of a unique job in testing mode', async () => {
+  await t.test('the lab makes Oban take the unique-job lock even in testing mode', async () => {
     const locked = await insertUniqueJob('acquire_lock');
     assert.equal(locked.status, 0, locked.stdout + locked.stderr);
     assert.doesNotMatch(locked.stdout + locked.stderr, /Oban is not recognised/);

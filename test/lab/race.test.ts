@@ -1,4 +1,4 @@
-/** `netsplit race` as a user meets it: the report, saved race files, the other formats, stopping early, and bad input. */
+/** End-to-end tests of `netsplit race`: reports, saved race files, output formats, stopping early and invalid input. */
 import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
@@ -79,7 +79,7 @@ test('a race is shown, saved, and fails until it is fixed', async (t) => {
   assert.match(read('out.md'), /race-not-serializable[\s\S]*1 error\. 1 scenario/);
   assert.equal(JSON.parse(read('out.json')).findings[0].race.raceFile.text, read('test/netsplit/bank_deposit.race.exs'));
 
-  await t.test('the saved file fails, and a baseline knows its finding', async () => {
+  await t.test('the saved race file reproduces the finding, and a baseline hides it', async () => {
     const saved = await race('--write-baseline', 'baseline.json');
     assert.match(saved.stderr, /1 finding written/);
     const known = await race('--baseline', 'baseline.json');
@@ -89,7 +89,7 @@ test('a race is shown, saved, and fails until it is fixed', async (t) => {
     );
   });
 
-  await t.test('a comment at the write suppresses it, and `check` accepts the comment and the configuration', async () => {
+  await t.test('a disable comment at the write suppresses the finding, and `check` accepts race rule ids', async () => {
     const comment = '# netsplit:disable-for-next-line race-not-serializable -- one teller\n';
     writeProject({ 'lib/bank.ex': bank(comment + lostUpdate), '.netsplit.json': '{ "rules": { "race-call-fails": "hint" } }' }, root);
     const suppressed = await race();
@@ -99,7 +99,7 @@ test('a race is shown, saved, and fails until it is fixed', async (t) => {
     assert.doesNotMatch(checked.stdout + checked.stderr, /suppression|not valid/);
   });
 
-  await t.test('after the fix it passes, and says what was covered', async () => {
+  await t.test('after the fix, the race passes and reports its coverage', async () => {
     writeProject({ 'lib/bank.ex': bank('is_integer(balance) and Agent.update(account, &(&1 + amount))') }, root);
     const fixed = await race();
     assert.equal(fixed.status, 0, fixed.stderr);
@@ -111,7 +111,7 @@ test('a race is shown, saved, and fails until it is fixed', async (t) => {
   });
 });
 
-test('more calls race in all pairs, and failures at one line are one finding', async () => {
+test('three calls are raced in all pairs, and failures at the same line are one finding', async () => {
   const calls = ['Bank.deposit(account, 1)', 'Bank.deposit(account, 2)', ':ets.lookup(:left, 1)'].flatMap((call) => ['--call', call]);
   const { status, stdout } = await race(...onAccount, ...calls, '--format', 'events', '--nodes', '2', '--no-crashes');
   assert.equal(status, 1);
@@ -133,7 +133,7 @@ test('more calls race in all pairs, and failures at one line are one finding', a
   );
 });
 
-test('a race in a race file and in a dependency, a deadlock, and the severity from the configuration', async () => {
+test("races in a race file's own code and in a dependency are located, and a deadlock gets its --rule severity", async () => {
   const file = raceFile('more', {
     inline: 'a do\nsize = :ets.info(:left, :size)\n\n# comment\n\n:ets.insert(:left, {size})\nend\nobserve :ets.tab2list(:left)\nnodes 1',
     dependency: 'a Meter.count(:left)\nobserve :ets.info(:left, :size)\nnodes 1\npause_in [:meter]',
@@ -164,7 +164,7 @@ test('Ctrl-C keeps the results so far', async () => {
   );
 });
 
-test('a written race that the time budget leaves out is no pass, and a shard runs its part', async () => {
+test('a race file cut short by the time budget exits with 2, and --shard selects a subset', async () => {
   const file = raceFile('many', Object.fromEntries(Array.from({ length: 8 }, (_, index) => [`race ${index}`, reads])));
   const { status, stdout, stderr } = await race(file, '--time-budget', '1ms', '--shard', '1/2', '--format', 'json');
   const { stopped, summary } = JSON.parse(stdout);
@@ -173,7 +173,7 @@ test('a written race that the time budget leaves out is no pass, and a shard run
   assert.match(stderr, /not all scenarios ran: the time budget was spent/);
 });
 
-test('bad input in a scenario', async (t) => {
+test('an invalid scenario is inconclusive with a reason, and other scenarios still run', async (t) => {
   const cases: Readonly<Record<string, readonly [string, RegExp]>> = {
     'a call that does not compile': ['a Bank.balance(acount)', /does not compile: .*acount/],
     'a call that always raises': ['a Bank.withdraw(1)', /Bank\.withdraw\/1 raises in every serial order[\s\S]*UndefinedFunctionError/],
@@ -201,7 +201,7 @@ test('bad input in a scenario', async (t) => {
   assert.equal(scenarios.at(-1).status, 'passed');
 });
 
-test('bad input that ends the run', async (t) => {
+test('invalid flags and race files exit with 2', async (t) => {
   writeProject({ 'races/future.race.exs': 'version 3\n' }, root);
   const cases: readonly (readonly [readonly string[], RegExp])[] = [
     [['--call', 'Bank.open('], /`Bank\.open\(` is not valid Elixir: missing terminator/],

@@ -14,7 +14,7 @@ after(() => postgres.stop());
 psql(postgres, 'postgres', 'CREATE DATABASE sentinel');
 psql(postgres, 'sentinel', 'CREATE TABLE notes (text text)');
 
-/** At the stage that STAGE names, the project starts a program, tells the test, and waits for ever. */
+/** Returns Elixir code that, if STAGE equals `stage`, spawns an OS process, notifies the test and blocks forever. */
 const stopAt = (stage: string) => `if System.get_env("STAGE") == "${stage}" do
   Port.open({:spawn, "sleep 1000"}, [])
   {:ok, _} = :gen_tcp.connect({127, 0, 0, 1}, String.to_integer(System.fetch_env!("STAGE_PORT")), [])
@@ -90,11 +90,11 @@ for (const stage of ['compile', 'configure', 'migrate', 'record', 'start', 'call
   });
 }
 
-test('the next run removes what a dead run left, but not what a live run uses; Ctrl-C leaves nothing', async () => {
+test('a run cleans up after dead runs but not live ones, and Ctrl-C leaves nothing behind', async () => {
   const live = await runUntil('start');
   const [inUse, directories] = [scratchDatabases(postgres), runDirectories()];
 
-  // As in a power failure, nothing of this run gets to clean up.
+  // Simulate a power failure: no process of this run gets to clean up.
   const dead = await runUntil('migrate');
   for (const signal of ['SIGSTOP', 'SIGKILL']) for (const pid of [dead.child.pid!, ...dead.processes]) process.kill(pid, signal);
   await dead.ended;
@@ -119,7 +119,7 @@ test('the next run removes what a dead run left, but not what a live run uses; C
   await untilEnded([...live.processes, ...next.processes]);
 });
 
-test('no run connected to the sentinel', async () => {
+test("no race connected to the project's own database", async () => {
   assert.equal(psql(postgres, 'sentinel', 'SELECT count(*) FROM notes'), '0');
   const connections = (await postgres.stop()).split('\n').filter((line) => /connection authorized.* database=sentinel/.test(line));
   assert.deepEqual(

@@ -1,11 +1,11 @@
-/** The lab's first build starts from the user's. */
+/** Tests that the lab's first build reuses the user's `_build`. */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import test from 'node:test';
 import { labEnv, mixExs, openTestLab, writeProject } from '../support/lab';
 import { recentPath, skipRecent } from '../support/recent-elixir';
 
-/** `by/0` tells who has compiled the module. */
+/** Returns a module whose `by/0` shows whether the user or the lab compiled it. */
 const source = (name: string, value: string) => `defmodule ${name} do
   @by to_string(:os.getenv(~c"COMPILED_BY"))
   def by, do: @by
@@ -38,4 +38,4 @@ async function reusesBuild(PATH: string | undefined): Promise<void> {
 }
 
 test('only edited sources and those that depend on their directory are compiled again', () => reusesBuild(process.env.PATH));
-test('so on a recent Elixir', { skip: skipRecent }, () => reusesBuild(recentPath));
+test("the user's build is also reused on a recent Elixir", { skip: skipRecent }, () => reusesBuild(recentPath));

@@ -27,7 +27,7 @@ const suite = (tag = '') => `defmodule ShopTest do
 end
 `;
 
-test('tells a fix from a refusal and from a silenced finding, and reuses the results of the commit', async () => {
+test("verify distinguishes a fix from rejecting every call or silencing the rule, and caches the base commit's results", async () => {
   const top = release('v1', {
     'app/mix.exs': manifest,
     'app/lib/shop.ex': faulty,
@@ -79,7 +79,7 @@ test('tells a fix from a refusal and from a silenced finding, and reuses the res
   assert.match(interrupted.stdout, /"verdict":"not-reproduced".*"stopped":"interrupted"/);
 });
 
-test('says what is missing before it runs anything', async () => {
+test('verify reports missing prerequisites before running anything', async () => {
   const root = writeProject({ 'mix.exs': manifest });
   const refuses = async (expected: RegExp, ...args: readonly string[]) => {
     const { status, stderr } = await startVerify(root, args).ended;

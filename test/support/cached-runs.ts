@@ -1,4 +1,4 @@
-/** Runs of `netsplit check` in this process, with a cache on the disk or without one. */
+/** Runs `netsplit check` in-process, with or without a disk cache. */
 import path from 'node:path';
 import { openCacheFiles } from '../../cli/src/cache/files';
 import { openCache } from '../../cli/src/cache/index';
@@ -10,14 +10,14 @@ import { rules } from '../../core/rules/index';
 
 export interface Run {
   readonly cwd: string;
-  /** The cache folder; absent: no cache. */
+  /** The cache directory. If undefined, no cache is used. */
   readonly home?: string;
   readonly paths?: readonly string[];
   readonly strict?: boolean;
   readonly suggesting?: boolean;
 }
 
-/** All that a report is made of, and the files on which a rule ran. */
+/** Returns the report data as plain JSON, and the files that were linted rather than read from the cache. */
 export async function check({ cwd, home, paths = ['.'], strict = true, suggesting = true }: Run) {
   const program = path.resolve('LICENSE');
   const cache = home === undefined ? undefined : openCache(openCacheFiles({ env: { XDG_CACHE_HOME: home }, program }), cwd);

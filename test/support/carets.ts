@@ -1,19 +1,19 @@
-/** Carets: comments under a line of code that point at parts of it. */
+/** Parses caret comments (`# ^^^`), which mark ranges in the line of code above them. */
 import { lineStarts, type Range } from '../../core/text/positions';
 
-/** What a caret comment points at. */
+/** A range marked by a caret comment. */
 export interface Mark {
   readonly range: Range;
-  /** What stands behind the carets. */
+  /** The text after the carets. */
   readonly label?: string;
 }
 
-/** `# ^^^ ^^ label`. Where the `#` stands directly before a caret it counts too, to point at the beginning of a line. */
+/** Matches a line such as `# ^^^ ^^ label`. In `#^^` the `#` counts as a caret, so that the start of a line can be marked. */
 const caretLine = /^[ \t]*#[ \t]*\^+(?:[ \t]+\^+)*(?:[ \t]+[^^\r\n]*)?\r?\n?$/;
 
 /**
- * The marks of a text, in its order, as ranges of the text as it stands, caret comments included. Each caret comment points at the nearest line
- * above that is none; carets that reach the end of that line stand for a range that may go on below it.
+ * Returns the marks in source order. Offsets refer to the text with its caret comments. Each comment points at the nearest non-caret line
+ * above it. Carets that reach the end of that line also match a range that continues on later lines.
  */
 export function marksIn(text: string): readonly Mark[] {
   const starts = lineStarts(text);
@@ -43,7 +43,7 @@ export function withoutCarets(text: string): string {
   return lastIsCaret ? kept.join('').replace(/\r?\n$/, '') : kept.join('');
 }
 
-/** The range, or its part on its first line where it goes on below it. */
+/** Clips a multi-line range to its first line. */
 export function onFirstLine(text: string, range: Range): Range {
   const breaks = /\r?\n/.exec(text.slice(range.start, range.end));
   return breaks ? { start: range.start, end: range.start + text.slice(range.start, range.start + breaks.index).trimEnd().length } : range;

@@ -1,12 +1,15 @@
-/** A small model of a call on a database, a mailer and a provider, which gives the histories that the nodes would. */
+/** Simulates a call that uses a database, a mailer and an external provider, to produce crash histories without real nodes. */
 import type { History, Run, Side, Step } from '../../lab/history/race';
 import { crashPoints } from '../../lab/oracles/race/durable';
 import { type Damaged, survivesRetry } from '../../lab/oracles/race/retry';
 
 /**
- * `check` returns if the work is marked, and `mark` marks it. `set` stores a plan and a random token, `add` and `take` change an amount, and
- * `insert` adds a row; `upsert` does so once, and `next` for another wallet each time; `clear` deletes the items, and `refill` adds one.
- * `charge` creates something at a provider; `charge once` has an idempotency key.
+ * One step of the simulated call:
+ * - `check` returns early if the work is marked as done, and `mark` marks it.
+ * - `set` stores a plan and a random token. `add` and `take` change a balance.
+ * - `insert` adds a row, `upsert` adds it only once, and `next` adds one for a different wallet each time.
+ * - `clear` deletes all items, and `refill` adds one.
+ * - `charge` creates something at a provider. `charge once` does so with an idempotency key.
  */
 export type Operation =
   | ('check' | 'mark' | 'read' | 'begin' | 'commit')
@@ -46,7 +49,7 @@ const initial = (): World => ({
   audit_logs: [],
 });
 
-/** Each returns whether it changed a row. */
+/** A write to a table. `change` returns a truthy value if it changed a row. */
 type Write = readonly [table: string, change: (rows: Row[], side: Side) => unknown];
 const insert: Write[1] = (rows) => rows.push({ account: '700000001' });
 const insertOnce: Write[1] = (rows, side) => rows.length === 0 && insert(rows, side);

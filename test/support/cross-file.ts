@@ -7,7 +7,7 @@ const mix = `defmodule Shop.MixProject do
 end
 `;
 
-/** Starts the leader on every node. */
+/** An application module that starts the leader on every node. */
 export const application = `defmodule Shop.Application do
   use Application
 
@@ -17,7 +17,7 @@ export const application = `defmodule Shop.Application do
 end
 `;
 
-/** Starts libcluster as well. */
+/** Like `application`, but also starts libcluster. */
 export const clustered = application
   .replace('[Shop.Leader]', '[{Cluster.Supervisor, [topologies(), []]}, Shop.Leader]')
   .replace('end\nend', 'end\n\n  defp topologies, do: Application.fetch_env!(:libcluster, :topologies)\nend');
@@ -33,7 +33,7 @@ const leader = `defmodule Shop.Leader do
 end
 `;
 
-/** A name that the whole cluster shares. */
+/** A module that builds cluster-wide process names. */
 export const names = `defmodule Shop.Names do
   def via(name), do: {:via, Horde.Registry, {Shop.Registry, name}}
 end
@@ -45,7 +45,7 @@ config :libcluster,
   topologies: [shop: [strategy: Cluster.Strategy.Gossip, config: [secret: System.fetch_env!("SECRET")]]]
 `;
 
-/** Waits no longer than it must, and tells a failure from a value. */
+/** RPC wrappers that set a timeout, and return failures as `{:error, reason}`. */
 export const remote = `defmodule Shop.Remote do
   def call(node, module, function, args) do
     case :rpc.call(node, module, function, args, 5_000) do
@@ -62,10 +62,10 @@ export const remote = `defmodule Shop.Remote do
 end
 `;
 
-/** Waits for ever. */
+/** Like `rpcWrapperSource`, but `call/4` has no timeout. */
 export const endless = remote.replace('function, args, 5_000) do', 'function, args) do');
 
-/** Callers of those two, as no caller of `:rpc` itself may be. */
+/** Calls the wrappers in ways that would be reported for a direct `:rpc` call. */
 export const stock = `defmodule Shop.Stock do
   def total(sku) do
     for node <- Node.list(), {:ok, count} <- [Shop.Remote.call(node, Shop.Counts, :of, [sku])], reduce: 0 do
@@ -80,7 +80,7 @@ export const stock = `defmodule Shop.Stock do
 end
 `;
 
-/** The same without a wrapper. */
+/** Like `stock`, but calls `:rpc` directly. */
 export const bare = stock
   .replace('{:ok, count} <- [Shop.Remote.call(node, Shop.Counts, :of, [sku])]', 'count <- [:rpc.call(node, Shop.Counts, :of, [sku])]')
   .replace(
@@ -98,13 +98,13 @@ export const files = {
   'lib/shop/stock.ex': stock,
 };
 
-/** What is found in them: a topology that nothing starts, a singleton that every node starts. */
+/** The findings in `files`: a topology that nothing starts, and a singleton that every node starts. */
 export const found = [
   ['config/prod.exs', 'libcluster-supervisor-wiring'],
   ['lib/shop/leader.ex', 'global-name-already-started'],
 ] as const;
 
-/** With `inTransaction`, a cache is cleared before the commit. */
+/** A module that invalidates a cache entry. `inTransaction` calls it before the commit. */
 export const clearing = 'defmodule Shop.Prices do\n  use Shop.Base\n  def changed(id), do: Cachex.del(:prices, id)\nend\n';
 
 export const inTransaction = `defmodule Shop.Updates do

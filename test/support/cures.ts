@@ -1,4 +1,4 @@
-/** A small Ecto project, and the evidence of a race in it as the lab would give it. */
+/** Builds a small Ecto project and fake lab evidence of a race in it, to test fix candidates without running nodes. */
 import assert from 'node:assert/strict';
 import type { Candidate } from '../../core/cures/candidate';
 import { candidatesOf } from '../../core/cures/cures';
@@ -37,7 +37,10 @@ const projectWith = (ecto: string, adapter: string) => ({
     'defmodule Shop.Repo.Migrations.Tables do\n  def change, do: create(table(:orders))\nend',
 });
 
-/** `at` has a text of each line on the stack, innermost first. `where` is SQL, in which the table is `t`. */
+/**
+ * A step of a call. `at` identifies each stack frame by a substring of its line, innermost first. `where` is an SQL condition with the
+ * table aliased as `t`.
+ */
 export interface Written
   extends Pick<SeenStep, 'does'>,
     Partial<Pick<SeenStep, 'argument' | 'isBlamed' | 'isInTransaction' | 'expectsSeveral'>> {
@@ -54,7 +57,7 @@ export interface Seen extends Partial<Omit<SeenCall, 'name' | 'steps'>> {
 export interface Race {
   /** The functions of the module `Shop`. */
   readonly code: string;
-  /** One call races with itself. */
+  /** The racing calls. A single call races with itself, unless `isCrash` is set. */
   readonly calls: readonly Seen[];
   readonly orders?: Partial<SeenTable>;
   readonly users?: Partial<SeenTable>;

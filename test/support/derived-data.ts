@@ -1,10 +1,10 @@
-/** Holds every rule to what the cache needs of derived data. */
+/** Checks that the rules' derived data is cacheable: it can be cloned, and each derive function has unique source text. */
 import assert from 'node:assert/strict';
 import type { Recorder } from '../../core/analysis/sources/source-file';
 
 const bySource = new Map<string, unknown>();
 
-/** Hands out copies, as a later run gets them: a rule that relies on the identity of derived data fails its examples. */
+/** A recorder that returns clones, as a cache hit would. A rule that relies on the identity of derived data fails its examples. */
 export const copying: Recorder = {
   attach: () => undefined,
   note: () => undefined,

@@ -1,4 +1,4 @@
-/** An umbrella with an election in an application that runs Postgres, and a finding that no design is about. */
+/** A fixture for the design tests: an umbrella project whose application uses Postgres and has its own leader election. */
 
 const mix = (module: string, project: string) =>
   `defmodule ${module}.MixProject do\n  use Mix.Project\n\n  def project, do: [${project}]\nend\n`;

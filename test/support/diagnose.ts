@@ -1,4 +1,4 @@
-/** The diagnosis of a text that is already in memory. */
+/** Runs the doctor on a log given as a string. */
 import type { Diagnosis } from '../../doctor/diagnosis';
 import { createDoctor, type KnownProject } from '../../doctor/doctor';
 

@@ -3,7 +3,7 @@ import type { Cause, Diagnosis, NodeView } from '../../doctor/diagnosis';
 
 export const nodeName = (index: number) => `shop@10.0.1.${index + 1}`;
 
-/** `sees` returns undefined for a node that did not answer. */
+/** Builds the views of `count` nodes. `sees` returns whether `from` is connected to `to`, or undefined if `from` did not answer. */
 export function cluster(count: number, sees: (from: number, to: number) => boolean | undefined = () => true): NodeView[] {
   const all = Array.from({ length: count }, (_, index) => index);
   return all.map((from) => ({
@@ -27,7 +27,7 @@ export const cause: Cause = {
   rules: [],
 };
 
-/** What a log may hold that HTML, Markdown or the knowledge base would give a meaning. */
+/** Log text that needs escaping, because it is syntax in HTML, Markdown or the knowledge base. */
 export const markup = [
   '<img src=x onerror="document.title=1"><script>document.title=1</script></samp><h1>big</h1>',
   '[click](command:workbench.action.quit) ![pixel](https://example.test/p.png) https://example.test www.example.test a@example.test',

@@ -7,7 +7,7 @@ import { Cluster, type Design, historyOf, listsEveryNode, type Plant, placeOf, p
 
 export interface Headline {
   readonly history: () => DrillHistory;
-  /** `WHERE: ROW: LABEL` of what is red at the time of the failure. `WHERE` is a node or `cluster`. */
+  /** The items drawn in red at the time of the failure, as `WHERE: ROW: LABEL`. `WHERE` is a node or `cluster`. */
   readonly red: readonly string[];
 }
 
@@ -44,7 +44,10 @@ const calls = [
   { role: 'change', text: 'Shop.add(key)' },
 ] as const;
 
-/** A cut after which the cluster does not settle. Its read worked before, and the control is the time before the fault. */
+/**
+ * Returns the history of a cut after which the cluster does not settle. The read call succeeds before the fault, and the events before the
+ * fault serve as the control run.
+ */
 function withCalls(plant: Plant): DrillHistory {
   const history = structuredClone(historyOf(plain, [plant]));
   const works = (at: number): DrillEvent => ({ at, since: at, type: 'calls', node: 'a', outcomes: [{ call: 0, key: 1 }] });
@@ -61,7 +64,10 @@ function withCalls(plant: Plant): DrillHistory {
   return { ...history, drill, control: { repetition: 1, events: calm }, clusters: [{ repetition: 1, events: unsettled }] };
 }
 
-/** The first call is true on the nodes `before` after the setup, and on those `after` when a cut has healed. Node a makes the others. */
+/**
+ * Returns a history in which `made[0]` is true on the nodes in `before` after setup, and on those in `after` once a cut has healed. Node a
+ * makes the other calls.
+ */
 export function withLeaders(
   before: string,
   after: string,
@@ -80,7 +86,9 @@ export function withLeaders(
   return { ...history, drill: { ...history.drill, calls: made }, clusters: [{ repetition: 1, events }] };
 }
 
-/** Node c is replaced, and then `act` runs: with two versions, and with each alone. */
+/**
+ * Returns a deploy history in which node c is replaced and then `act` runs. It has three timelines: mixed versions, old only and new only.
+ */
 export function deployOf(act: (cluster: Cluster, isMixed: boolean) => void): DrillHistory {
   const base = historyOf(plain, []);
   const roll = (from: Version, to: Version): Timeline => {
@@ -222,7 +230,7 @@ export const headlines: Readonly<Partial<Record<keyof typeof ruleOf, Headline>>>
     ['c: observed: exit: timeout', 'cluster: observed: cannot be read'],
     { data: 'state' },
   ),
-  // The nodes have equally many values.
+  // The nodes store different values, but the same number of them.
   'state-differs': planted(
     {
       ...everywhere((look, label) => stored(look, (values) => [...values, label === 'c' ? 9998 : 9999])),

@@ -1,4 +1,4 @@
-/** A model of a correct application under a drill, which writes histories. `Plant` makes it misbehave in the last scenario. */
+/** Simulates a correct application under a drill, to produce histories. A `PlantedBug` makes it misbehave in the last scenario. */
 import fc from 'fast-check';
 import type { DrillEvent, DrillHistory, Holder, Label, Look, Process, Report, ScenarioName, Timeline, View } from '../../lab/history/drill';
 import { problemsNow } from '../../lab/oracles/drill/index';
@@ -15,17 +15,17 @@ export const designs = fc.record({
   /** How many looks a takeover and a merge need. */
   delay: fc.integer({ min: 0, max: 5 }),
   data: fc.constantFrom('none', 'state', 'writes'),
-  /** Decides which nodes miss a look and what becomes of each write. */
+  /** Random numbers that decide which nodes miss a look, and the outcome of each write. */
   dice: fc.array(fc.nat(9), { minLength: 7, maxLength: 13 }),
 });
 export type Design = typeof designs extends fc.Arbitrary<infer T> ? T : never;
 
 export interface Plant {
-  /** Once, after the fault. */
+  /** Runs once, after the fault. */
   readonly act?: (cluster: Cluster) => void;
-  /** On each look after the fault. */
+  /** Alters each look after the fault. */
   readonly distort?: (look: Look, label: Label, cluster: Cluster) => Look;
-  /** On each look, from the cluster's start. */
+  /** Alters each look from the start of the cluster. */
   readonly throughout?: (look: Look, label: Label, cluster: Cluster) => Look;
 }
 
@@ -37,13 +37,13 @@ export class Cluster {
   readonly timeline: Timeline = { repetition: 1, events: this.events };
   readonly stored: number[] = [];
   up: Label[] = [];
-  /** The first node of each side runs the singletons and holds the cluster-wide names. */
+  /** The nodes that run the singletons and hold the cluster-wide names: one for each side of a cut. */
   owners: Label[] = [];
   plant: Plant = {};
   at = 0;
   private readonly lives = new Map<Label, number>();
   private readonly last = new Map<Label, string>();
-  /** The processes of the setup: a game that moves with the singletons, one that finishes, and a temporary one. */
+  /** Processes started by the setup, which move with the singletons. `Game` keeps running, and `Quiz` exits normally. */
   private seeded = new Set<string>();
   private sessionPid = '';
   private leaders: Label[] = [];
@@ -154,7 +154,7 @@ export class Cluster {
     this.emit({ type: 'write', since: this.at, node, value, outcome: roll > 1 ? 'acknowledged' : 'indeterminate' });
   }
 
-  /** For this long, each node that is up begins a write every 200 ms, and gets `answer`. */
+  /** Emits a write that fails with `answer` from each of `nodes`, every 200 ms for `ms` milliseconds. */
   failWrites(ms: number, answer: string, nodes = this.up): void {
     for (const end = this.at + ms; this.at < end; this.at += 200)
       for (const node of nodes) this.emit({ type: 'write', since: this.at, node, value: ++this.counter, outcome: 'indeterminate', answer });
@@ -168,7 +168,7 @@ export class Cluster {
     this.report(this.up[0] ?? '', { kind: 'crash', module: 'Mailer', reason: 'no mail server', place: placeOf('Mailer') });
   }
 
-  /** Waits as the engine does. The takeover, or the end of a conflict, comes after the design's delay. */
+  /** Polls until the cluster settles or times out, as the drill engine does. Ownership is resolved after `design.delay` looks. */
   settle(): void {
     const since = this.at;
     for (let looks = 0, clean = 0; ; looks++) {
@@ -217,7 +217,7 @@ export class Cluster {
       this.run(4);
       this.emit({ type: 'node', node: victim, state: 'up' });
       this.up = [...this.up, victim];
-      // It wakes up as the leader, and steps down at once.
+      // The frozen node resumes as the leader, and steps down at once.
       this.leaders = [victim, heir];
       this.look();
       this.leaders = [heir];
@@ -243,7 +243,7 @@ export const listsEveryNode: Plant = {
   },
 };
 
-/** Runs the design's scenarios on one cluster for each entry of `plants`. */
+/** Runs the configured scenarios on a new cluster for each entry of `plants`. */
 export function historyOf(design: Design, plants: readonly Plant[] = [{}]): DrillHistory {
   const clusters: Timeline[] = [];
   const control: Cluster = new Cluster(design, () => history);

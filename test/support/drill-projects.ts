@@ -4,7 +4,7 @@ import { type Files, mixExs } from './lab';
 
 export const source = (name: string) => readFileSync(`test/lab/drill/${name}.ex`, 'utf8');
 
-/** An application with these files of test/lab/drill, and these children. */
+/** Returns an application made of the named files in test/lab/drill, whose supervisor starts `children`. */
 export function shop(names: readonly string[], children: string, folder = ''): Files {
   const umbrella = 'build_path: "../../_build", deps_path: "../../deps", lockfile: "../../mix.lock", ';
   return {
@@ -14,7 +14,7 @@ export function shop(names: readonly string[], children: string, folder = ''): F
   };
 }
 
-/** The first line of a file of test/lab/drill that contains the text. */
+/** Returns `path:line` of the first line that contains `text` in a file of test/lab/drill. */
 export function at(name: string, text: string): string {
   const index = source(name)
     .split('\n')

@@ -1,4 +1,4 @@
-/** Histories and results of drills, written by hand, for the tests of the picture. */
+/** Fixed drill histories and results, for the tests of the drill picture. */
 
 import type { DrillFailure, DrillResult } from '../../lab/drill/result';
 import type { DrillEvent, DrillHistory, Holder, Label, Look, NodeState, ScenarioName } from '../../lab/history/drill';
@@ -18,7 +18,7 @@ export function links(at: number, state: 'silent' | 'closed' | 'open', ...sides:
   return { at, type: 'links', state, sides: sides.map((side) => [...side]) };
 }
 
-/** `storyOf` fills in who answered. */
+/** Builds a look event. `storyOf` fills in `answered` later. */
 export function look(at: number, looks: Readonly<Record<Label, Partial<Look>>>): DrillEvent {
   const empty = { peers: [...'abcdefghi'], names: [], views: [], processes: {}, broken: [], unread: [] };
   const changed = Object.fromEntries(Object.entries(looks).map(([label, own]) => [label, { ...empty, ...own }]));
@@ -60,7 +60,7 @@ const outline = {
   expressions: { write: { text: 'Shop.add(i)' }, observe: { text: 'Shop.all()' } },
 } as const;
 
-/** Scenarios without a failure have passed. */
+/** Builds a history and a result from events and partial failures. Scenarios without a failure count as passed. */
 export function storyOf(events: readonly DrillEvent[], partial: readonly Partial<DrillFailure>[] = [], name = 'drill'): Story {
   const sorted = timelineOf(events);
   const scenarios = sorted.flatMap((event) => (event.type === 'scenario' ? [event.scenario] : []));
@@ -105,7 +105,7 @@ export function storyOf(events: readonly DrillEvent[], partial: readonly Partial
   };
 }
 
-/** A clock step and a freeze pass. Then the leader is cut off, and the other side elects its own. */
+/** A drill whose clock and freeze scenarios pass. Then the leader is cut off, and the other side elects a second one. */
 export function twoLeaders(): Story {
   const events: DrillEvent[] = [
     scenario(0, 'clock'),
@@ -135,7 +135,9 @@ export function twoLeaders(): Story {
   return storyOf(events, [{ message, at: 19_200, steps, details: ['leader: a, b'] }], 'one leader in a 3 | 2 split');
 }
 
-/** Nine nodes, 450 games and 10,000 writes. What a wrote during the cut is lost, and so are its games when it is killed. */
+/**
+ * A drill with nine nodes, 450 games and 10,000 writes. Node `a` loses the writes it made during the cut, and its games when it is killed.
+ */
 export function lostGames(): Story {
   const labels = [...'abcdefghi'];
   const games = (label: Label) => Array.from({ length: 50 }, (_, index) => `{:game, "${label}${index}"}`);

@@ -1,14 +1,14 @@
-/** A project with a suggestion of each shape, for comparing what editors and the command line make of them. */
+/** A project with suggestions of many shapes (several hunks, tab stops, other files), to compare how editors and the CLI apply them. */
 
 export interface Shape {
   readonly file: string;
   /** The finding begins with this text. */
   readonly at: string;
-  /** Of its first suggestion. */
+  /** The start of the title of the finding's first suggestion. */
   readonly title: string;
   /** The texts of the tab stops to fill in, in order. */
   readonly stops?: readonly string[];
-  /** Another file that it changes, to be opened first. */
+  /** Another file that the suggestion changes. The test opens it beforehand. */
   readonly alsoOpen?: string;
 }
 

@@ -1,4 +1,4 @@
-/** The Elixir files at a place, as `netsplit check` finds and reads them. */
+/** Finds and reads the Elixir files under a path, as `netsplit check` does. */
 import path from 'node:path';
 import { isElixir } from '../../core/project/manifests';
 import { createAround } from '../../core/workspace/around';
@@ -7,12 +7,12 @@ import { walk } from '../../core/workspace/walk';
 import { disk, slashed } from '../../host/disk';
 
 export interface ElixirFile {
-  /** Relative to the place. */
+  /** Relative to the searched path. */
   readonly path: string;
   readonly text: string;
 }
 
-/** In an order that does not change. */
+/** Returns the Elixir files in a directory, in a deterministic order. `place` may also be a single file. */
 export async function elixirFilesAt(place: string): Promise<readonly ElixirFile[]> {
   const start = slashed(path.resolve(place));
   const isFolder = disk.stat(start)?.kind === 'directory';

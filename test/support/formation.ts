@@ -1,4 +1,4 @@
-/** Small projects for the tests of how nodes meet, with their model. */
+/** Builds the cluster formation model of small in-memory projects. */
 import assert from 'node:assert/strict';
 import { noSources } from '../../core/analysis/sources/project-sources';
 import { createExtractor } from '../../core/elixir/extract';
@@ -24,10 +24,10 @@ const projectOf = onceFor((files: Files) => {
 
 export const formationIn = (files: Files) => formationOf(projectOf(files));
 
-/** A value that is wrong by itself contradicts no other place. */
+/** Matches messages about a value that is invalid by itself, and so needs no second location. */
 const standsAlone = /^The cookie starts with|is not allowed before the `@`|the (?:host|basename) is empty/;
 
-/** The contradiction shows its second place. */
+/** Asserts that the contradiction is reported, with the second location that it conflicts with, if it needs one. */
 export function assertReported(files: Files, id: ContradictionId, label = ''): void {
   const all = formationIn(files).contradictions;
   const first = all.find((each) => each.id === id);

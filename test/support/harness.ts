@@ -1,4 +1,4 @@
-/** Everything that must hold for a rule and its examples. A rule's author writes none of it. */
+/** The generic checks that every rule and its examples must pass, so that a rule's author writes no test code. */
 
 import { noSources, type Sources } from '../../core/analysis/sources/project-sources';
 import type { Extract } from '../../core/elixir/extract';
@@ -18,10 +18,13 @@ import { copying } from './derived-data';
 import { isElixir, nameOf } from './rule-cases';
 import { offerContextOf, outcomeOfFix, outcomeOfSuggestion, refusalText, resultsOfSuggestions } from './suggestions';
 
-/** VS Code's menu of code actions cuts longer titles. */
+/** VS Code's code action menu truncates longer titles. */
 const longestTitle = 60;
 
-/** What the fixes and the suggestions of a rule make of an example today, for the parts that it states. */
+/**
+ * Recomputes an example's `good` and `suggested` texts from the rule's current edits. Only the parts that the example already has are
+ * returned.
+ */
 export function editsOf(rule: Rule, example: Case, rules: readonly Rule[], extract: Extract): Pick<Example, 'good' | 'suggested'> {
   if (example.bad === undefined) return {};
   const bad = withoutCarets(example.bad);
@@ -40,7 +43,9 @@ export function editsOf(rule: Rule, example: Case, rules: readonly Rule[], extra
 
 const isForUsers = (suggestion: Suggestion): boolean => suggestion.class !== 'lab';
 
-/** A rule's page shows what users are offered. The cases in `test/rules` show the suggestions for the lab too. */
+/**
+ * Returns the suggestions that an example must show. Pages in `docs/rules` omit lab-only suggestions; cases in `test/rules` include them.
+ */
 function suggestionsIn({ file }: Case, finding: LintFinding): readonly Suggestion[] {
   const all = finding.suggestions?.() ?? [];
   return file.includes('docs/rules/') ? all.filter(isForUsers) : all;
@@ -49,8 +54,8 @@ function suggestionsIn({ file }: Case, finding: LintFinding): readonly Suggestio
 const overlap = (edits: readonly TextEdit[]): boolean => edits.some((edit, i) => edits.slice(i + 1).some((other) => conflict(edit, other)));
 
 /**
- * What is wrong with a rule, one text each; none when all holds. `rules` are all there are: a fix must not bring a finding of any of them.
- * Of the half-typed texts, those are linted whose length is a multiple of `stride`.
+ * Returns one message for each defect of the rule, its page or its cases. `rules` is the full rule set: a fix must not introduce a finding
+ * of any of them. Truncated examples are linted only if their length is a multiple of `stride`.
  */
 export function defectsOf(
   rule: Rule,
@@ -61,7 +66,7 @@ export function defectsOf(
   stride = 1,
 ): readonly string[] {
   const all = ruleSetOf([...rules.filter((other) => other.id !== rule.id), rule]);
-  // A rule that runs last speaks about what the others did.
+  // A `last` rule reports on the results of the other rules, so they must run too.
   const alone = rule.last ? all : ruleSetOf([rule]);
   const typed = new Map<string, Set<string>>();
   const showsSuggestion = (example: Case): boolean => {
@@ -101,25 +106,25 @@ export function defectsOf(
 interface Subject {
   readonly rule: Rule;
   readonly example: Case;
-  /** Not a manifest. */
+  /** False if the example is a manifest, such as a Dockerfile. */
   readonly isElixir: boolean;
-  /** Whether a host would parse this text at all. */
+  /** Whether the text passes the prefilter, so that a real run would parse it. */
   isCandidate(text: string): boolean;
-  /** Lints a text in the place of the example, as `linter` says. */
+  /** Lints a text with the example's path and project. Results are memoized. */
   readonly lint: Lint;
-  /** The same for a text that no other check asks about: the result is not kept. */
+  /** Like `lint`, but not memoized, for texts that only one check uses. */
   readonly lintOnce: Lint;
   readonly stride: number;
-  /** The half-typed texts that have passed at this path and in this project: the cases of a rule often begin alike. */
+  /** Truncated texts that already passed with this path and project. They are skipped, since a rule's cases often share a prefix. */
   readonly typed: Set<string>;
   readonly lintWithAll: Lint;
-  /** With all rules, after other files of the project have changed. */
+  /** Like `lintWithAll`, but with `others` replacing files of the project. */
   lintAmong(others: Readonly<Record<string, string>>): Lint;
 }
 
 interface Linted extends LintResult {
   readonly file: FileFacts;
-  /** Of the rule that is tested. */
+  /** The findings of the rule under test. */
   readonly own: readonly LintFinding[];
 }
 
@@ -135,7 +140,7 @@ function ruleSetOf(rules: readonly Rule[]): RuleSet {
   return { rules, prefilter: createPrefilter(rules), manifestPrefilter: createManifestPrefilter(rules) };
 }
 
-/** Several checks begin with the same text. */
+/** Memoizes `lint` by text, since several checks lint the same one. */
 function remembering(lint: Lint): Lint {
   const results = new Map<string, Linted>();
   return (text, candidates) => {
@@ -146,7 +151,7 @@ function remembering(lint: Lint): Lint {
   };
 }
 
-/** Lints a text in the place of the example's: with its path, and within its project. */
+/** Returns a function that lints a text with the example's path and project. */
 function linter(example: Example, { rules, prefilter, manifestPrefilter }: RuleSet, subject: Rule, extract: Extract): Lint {
   const { path } = example;
   const levelOf = (rule: Rule) => (rule.strict && rule !== subject ? 'off' : rule.severity);
@@ -218,7 +223,7 @@ function* defectsOfShape({ example, isElixir, lint }: Subject): Iterable<string>
 
 const crlf = (text: string) => text.replaceAll('\n', '\r\n');
 
-/** Reported exactly at the carets, wherever the text stands and however its lines end; what is said is worded as it should be. */
+/** Checks that findings match the carets exactly, also with CRLF and after a line of emoji. Also checks their severity and wording. */
 function* defectsWhereReported({ rule, example, lint }: Subject): Iterable<string> {
   if (example.bad === undefined) return;
   const { bad } = example;
@@ -251,7 +256,7 @@ function* defectsWhereReported({ rule, example, lint }: Subject): Iterable<strin
   }
 }
 
-/** Of the edits of one finding, as the menu has them. */
+/** Checks the titles and caveats of one finding's edits, which appear in the code action menu. */
 function* defectsOfLabels(labels: readonly Label[]): Iterable<string> {
   for (const [index, { title, caveat }] of labels.entries()) {
     if (!/^[A-Z].*[^.]$/.test(title)) yield `the title “${title}” is not a menu entry: a capital, no full stop.`;
@@ -263,13 +268,13 @@ function* defectsOfLabels(labels: readonly Label[]): Iterable<string> {
   }
 }
 
-/** Silent in what is not code, and where a comment says so. */
+/** Checks that the rule reports nothing in the good example, in heredocs and comments, or under a `netsplit:disable` directive. */
 function* defectsWhereSilent({ rule, example, isElixir, lint }: Subject): Iterable<string> {
   if (example.good !== undefined) {
     for (const text of [example.good, crlf(example.good)]) {
-      // Without the prefilter, which would stop many of these before their rule runs.
+      // Bypass the prefilter, which would skip many good examples before the rule runs.
       const { own, failures } = lint(text, rule.last ? undefined : [rule]);
-      // A rule that throws is silent, too.
+      // A rule that throws also reports nothing, which must not count as a pass.
       for (const { rule: broken, error } of failures) yield `\`${broken.id}\` throws ${error} on the right code.`;
       const reported = own.map((finding) => placeOf(text, finding.range));
       if (reported.length > 0) yield `the right code is reported.${listed('Reported', reported)}`;
@@ -311,7 +316,7 @@ function disabledLineByLine(text: string, findings: readonly LintFinding[], rule
   return applyEdits(text, edits);
 }
 
-/** `bad` becomes `good`; what a fix leaves can be parsed, is not reported by the rule any more, and not by any other rule either. */
+/** Checks that the fixes turn `bad` into `good`, and that each one yields code that parses, clears its finding and introduces no other. */
 function* defectsOfFixes({ rule, example, lint, lintWithAll }: Subject): Iterable<string> {
   if (example.bad === undefined) return;
   for (const lineBreaks of [(text: string) => text, crlf]) {
@@ -347,7 +352,10 @@ function* defectsOfFixes({ rule, example, lint, lintWithAll }: Subject): Iterabl
   }
 }
 
-/** Each suggestion passes the gate, clears its finding and brings no other, and those of the first finding give `suggested`. */
+/**
+ * Checks that each suggestion passes the gate, clears its finding and introduces no unexpected one. The results for the first finding must
+ * equal `suggested`.
+ */
 function* defectsOfSuggestions({ rule, example, lint, lintWithAll, lintAmong }: Subject): Iterable<string> {
   if (example.bad === undefined) return;
   const { path } = example;
@@ -369,7 +377,7 @@ function* defectsOfSuggestions({ rule, example, lint, lintWithAll, lintAmong }: 
         const brought = more(countsOf(after.findings), countsOf(lintWithAll(bad).findings));
         const unexpected = brought.filter((id) => id !== example.remaining);
         if (unexpected.length > 0) yield `“${title}” brings findings of ${unexpected.join(', ')}:\n${text}`;
-        // The last suggestion does the least.
+        // The last suggestion is the least complete, so it must leave the `remaining` finding.
         if (example.remaining && title === results.at(-1)?.title && !brought.includes(example.remaining))
           yield `“${title}” leaves no finding of ${example.remaining}:\n${text}`;
       }
@@ -405,11 +413,11 @@ function more(after: ReadonlyMap<string, number>, before: ReadonlyMap<string, nu
   return [...after].flatMap(([id, count]) => (count > (before.get(id) ?? 0) ? [id] : []));
 }
 
-/** Half-typed code: nothing throws, and nothing points out of the text. */
+/** Lints prefixes of the example, as if half-typed. No rule may throw, and every range must lie within the text. */
 function* defectsOfPrefixes({ example, isCandidate, lintOnce, stride, typed }: Subject): Iterable<string> {
   const { bad = '' } = example;
   for (let length = 0; length < bad.length; length += length < 400 ? 1 : 7) {
-    // Of a name its first letter and the whole are enough: between them it is another name.
+    // Cut an identifier only after its first or last letter: any cut in between just gives another identifier.
     if (length % stride !== 0 || /\w\w\w/.test(bad.slice(length - 2, length + 1))) continue;
     const prefix = bad.slice(0, length);
     if (typed.has(prefix) || !isCandidate(prefix)) continue;
@@ -433,7 +441,7 @@ function* defectsOfPrefixes({ example, isCandidate, lintOnce, stride, typed }: S
   }
 }
 
-/** `3:5-3:12 :rpc.call`. */
+/** Formats a range and its text, such as `3:5-3:14 :rpc.call`. */
 function placeOf(text: string, range: Range): string {
   const starts = lineStarts(text);
   const [start, end] = [positionAt(starts, range.start), positionAt(starts, range.end)];

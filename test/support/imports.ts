@@ -37,7 +37,7 @@ export function importsIn(file: string, text: string): readonly Import[] {
   });
 }
 
-/** A circle of files for each import that closes one. Imports of types count. */
+/** Returns the import cycles, as `a → b → a`. Type-only imports count. */
 export function circlesIn(files: Sources): readonly string[] {
   const circles: string[] = [];
   const done = new Set<string>();

@@ -1,4 +1,4 @@
-/** The built command line on real nodes, and the processes that it starts. */
+/** Starts the built CLI's lab commands, and tracks the OS processes that they spawn. */
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import path from 'node:path';
@@ -18,7 +18,7 @@ function start(cwd: string, args: readonly string[], env: Env) {
   return { child, ended: once(child, 'close').then(([status]) => ({ status: status as number | null, ...output })) };
 }
 
-/** The parent of each process that has not ended. */
+/** Maps the pid of each running process to its parent's pid. Zombies are excluded. */
 function parents(): ReadonlyMap<number, number> {
   const lines = execFileSync('ps', ['-A', '-o', 'pid=,ppid=,stat='], { encoding: 'utf8' }).trim().split('\n');
   const rows = lines.map((line) => line.trim().split(/\s+/)).filter(([, , state]) => !state?.startsWith('Z'));
@@ -29,7 +29,7 @@ export function descendantsOf(pid: number, all = parents()): readonly number[] {
   return [...all].filter(([, parent]) => parent === pid).flatMap(([child]) => [child, ...descendantsOf(child, all)]);
 }
 
-/** There is no event for the end of a process that is not a child. */
+/** Waits until all the processes have exited. It polls, because Node emits exit events only for its own children. */
 export async function untilEnded(pids: readonly number[]): Promise<void> {
   for (let alive = parents(); pids.some((pid) => alive.has(pid)); alive = parents()) await delay(50);
 }

@@ -1,14 +1,14 @@
-/** Projects with Ecto Repos for the suite test/lab: the stand-in of test/sql as a dependency, and a PostgreSQL to look into. */
+/** Database helpers for test/lab: the Ecto stub from test/sql as a Mix dependency, and queries to inspect PostgreSQL. */
 import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { type Files, labEnv, mixExs } from './lab';
 import { findPostgres, type Postgres } from './postgres';
 
-/** For the `project` of `mixExs`, in a project that has `ectoFiles`. */
+/** Pass this as the `project` option of `mixExs`, in a project that includes `ectoFiles`. */
 export const ectoDependency = 'deps: [{:ecto_sql, path: "deps/ecto_sql"}]';
 
-/** Ecto, Postgrex and DBConnection as far as test/sql/adapter has them, on Debian's driver. */
+/** The stubs of Ecto, Postgrex and DBConnection from test/sql/adapter, as a dependency. They use Debian's PostgreSQL driver. */
 export const ectoFiles: Files = {
   'deps/ecto_sql/mix.exs': mixExs('ecto_sql', { project: 'elixirc_options: [no_warn_undefined: :all]' }),
   ...Object.fromEntries(

@@ -9,7 +9,7 @@ export type Files = Readonly<Record<string, string>>;
 /** Shared by all tests, so that the agent is compiled once. Pass it to the CLI as `XDG_CACHE_HOME`. */
 export const cacheHome = path.resolve('out/test/cache');
 
-/** Without the variables that would point a test at another build or database. */
+/** The environment for lab tests, without variables that would point them at another build or database. */
 export const labEnv: Readonly<Record<string, string | undefined>> = {
   ...Object.fromEntries(Object.entries(process.env).filter(([name]) => !/^(?:PG|MIX_(?:ENV|BUILD|DEPS)|DATABASE_URL)/.test(name))),
   XDG_CACHE_HOME: cacheHome,
@@ -23,7 +23,7 @@ export function temporaryDirectory(): string {
   return directory;
 }
 
-/** Returns the directory. */
+/** Writes the files under `root`, and returns `root`. */
 export function writeProject(files: Files, root = temporaryDirectory()): string {
   for (const [name, text] of Object.entries(files)) {
     mkdirSync(path.dirname(path.join(root, name)), { recursive: true });
@@ -40,7 +40,10 @@ export function stateOf(root: string): readonly string[] {
   });
 }
 
-/** The `mix.exs` of an application. `project` and `application` are more keywords. Its protocols are not consolidated, which shortens the first build. */
+/**
+ * Returns an application's `mix.exs`. `project` and `application` are extra keyword entries for those functions. Protocol consolidation is
+ * off, to speed up the first build.
+ */
 export function mixExs(name: string, { project = '', application = '' } = {}): string {
   return `defmodule Mix_${name}.MixProject do
   use Mix.Project

@@ -1,6 +1,8 @@
-/** Logs with the causes that they must give first, and the ways in which collectors and people change a log. */
+/** Sample logs with their expected causes, and the ways in which log collectors and copy-paste reformat a log. */
 
-/** By title: the log, and the ids that its diagnosis begins with. The wording is that of OTP 24 to 28 and of the libraries. */
+/**
+ * Maps a title to a log and the cause ids that its diagnosis must list first. The messages are those of OTP 24 to 28 and of the libraries.
+ */
 export const failingLogs: Readonly<Record<string, readonly [log: string, ...causes: string[]]>> = {
   'a failed connection alone': [
     '[libcluster:ec2] unable to connect to :"shop@10.0.1.5"',
@@ -252,7 +254,7 @@ export const failingLogs: Readonly<Record<string, readonly [log: string, ...caus
   ],
 };
 
-/** Lines of a healthy cluster, and errors that only sound like those of a cluster. */
+/** Log lines of a healthy cluster, and unrelated errors that resemble cluster errors. */
 export const healthyLog = `Erlang/OTP 27 [erts-15.2] [source] [64-bit]
 [info] Running ShopWeb.Endpoint with Bandit 1.6.0 at :::4000 (http)
 [info] notifier only receiving messages from its own node, functionality may be degraded

@@ -1,4 +1,7 @@
-/** The texts in the repository's TypeScript, Elixir and Markdown files. What a text interpolates is an `X`, unless that names a flag. */
+/**
+ * Extracts the string literals of TypeScript and Elixir files, and the paragraphs of Markdown files. An interpolation becomes `X`, unless
+ * it contains a `--flag` string (TypeScript only).
+ */
 import { readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 
@@ -30,7 +33,7 @@ function elixirTexts(source: string): readonly string[] {
   return [...code.replace(/#\{[^}]*\}/g, 'X').matchAll(/"((?:[^"\\\n]|\\.)*)"/g)].map(([, text = '']) => text);
 }
 
-/** Without the `help` of flags, which only `--help` prints. */
+/** Returns the string literals, except the `help` texts of flags, which only `--help` prints. */
 function typeScriptTexts(source: string): readonly string[] {
   const texts: string[] = [];
   const token = /\/\/.*|\/\*[\s\S]*?\*\/|(?<=[(,=:?&|![>]\s*|return )\/(?:[^/\\[\n]|\\.|\[(?:[^\]\\\n]|\\.)*\])+\/|['"`{}]/g;
@@ -54,7 +57,7 @@ function typeScriptTexts(source: string): readonly string[] {
     return read + text(joined[1]!);
   }
 
-  /** Up to the brace that ends an interpolation. */
+  /** Scans code for strings, up to the brace that closes the current interpolation or to the end of the file. */
   function code(): void {
     for (let depth = 0; depth >= 0; ) {
       token.lastIndex = at;

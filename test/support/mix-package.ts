@@ -1,4 +1,4 @@
-/** The Mix package outside the checkout, and shells that run it. */
+/** Builds the Mix package outside the checkout, and runs it in shells and terminals. */
 import assert from 'node:assert/strict';
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
@@ -9,7 +9,7 @@ import { recentPath, skipRecent } from './recent-elixir';
 
 export type Env = typeof labEnv;
 
-/** Each has a Mix home of its own, and the VM's default encoding. */
+/** The Elixir versions to test. Each gets a separate `MIX_HOME`, and the VM's default filename encoding. */
 export const toolchains = [
   { name: 'the oldest Elixir', skip: false, env: environment(process.env.PATH) },
   { name: 'a recent Elixir', skip: skipRecent, env: environment(recentPath) },

@@ -1,4 +1,4 @@
-/** A project in which one cause has three places, in lines 7 to 9 of `lib/zones.ex`. Each has its own suggestion. */
+/** A project with three findings that share one cause, in lines 7 to 9 of `lib/zones.ex`. Each has its own suggestion. */
 const zone = (name: string) => `defmodule ${name} do
   use GenServer
 

@@ -1,8 +1,8 @@
-/** Writes what the probe prints, for a cluster that is healthy except for what a test changes. */
+/** Generates fake output of the doctor's probe, for a cluster that is healthy except for a test's overrides. */
 
 export const [a, b, c] = ['shop@10.0.0.1', 'shop@10.0.0.2', 'shop@10.0.0.3'] as const;
 
-/** By part of the probe. Objects are merged into the healthy value, and `timeout` is a part that was not read. */
+/** Overrides, keyed by probe section. An object is merged into the healthy value, and `'timeout'` marks a section that timed out. */
 export type Parts = Record<string, unknown>;
 
 export const frozen: Parts = Object.fromEntries(
@@ -32,7 +32,7 @@ export const hosts = (nodes: readonly string[], retries = true) => ({
 
 let runs = 0;
 
-/** One run on the first of `nodes`, which are all connected. */
+/** Returns the output of one probe run on the first of `nodes`. By default all nodes are connected. */
 export function probeOutput(nodes: Record<string, Parts>, { time = 1_000_000, otherCookieFor = [] as readonly string[] } = {}): string {
   const names = Object.keys(nodes);
   const healthy = (node: string): Record<string, object> => ({

@@ -1,4 +1,4 @@
-/** Projects of files that a test has parsed already. */
+/** Builds project facts from files that a test has already parsed. */
 import { noSources } from '../../core/analysis/sources/project-sources';
 import { createExtractor } from '../../core/elixir/extract';
 import type { FileFacts } from '../../core/elixir/facts';
@@ -9,7 +9,7 @@ const extract = await createExtractor();
 
 interface Files {
   readonly root?: string;
-  /** Those that are not Elixir. */
+  /** The texts of other project files, such as manifests, by path. */
   readonly texts?: ReadonlyMap<string, string>;
   readonly facts: readonly FileFacts[];
 }

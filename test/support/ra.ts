@@ -1,4 +1,4 @@
-/** Debian's build of `:ra`: where it is, how it gets there, and how a project depends on it. */
+/** Locates and installs Debian's build of `:ra`, and adds it to test projects. */
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -6,22 +6,22 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { promisify } from 'node:util';
 
-/** For `ERL_LIBS`. */
+/** The directory with the compiled `:ra` and its dependencies, usable as `ERL_LIBS`. */
 export const raFolder = path.resolve('node_modules/.cache/netsplit/ra');
 
 const applications = ['ra', 'aten', 'gen_batch_server', 'seshat'];
 
-/** Why code cannot run on `:ra` here; undefined when it can. */
+/** Returns why `:ra` is unavailable, or undefined if it is installed. */
 export function raMissing(): string | undefined {
   const present = existsSync(raFolder) ? readdirSync(raFolder) : [];
   const absent = applications.filter((name) => !present.some((entry) => entry.startsWith(`${name}-`)));
   return absent.length === 0 ? undefined : `${raFolder} lacks ${absent.join(', ')}: npm run pretest:all fetches them on Debian`;
 }
 
-/** The options of a test that needs it. With CI=true nothing is skipped. */
+/** Test options that skip the test if `:ra` is missing, unless CI=true. */
 export const withRa: { readonly skip: string | false } = { skip: (process.env.CI !== 'true' && raMissing()) || false };
 
-/** Takes `:ra` out of Debian's package of RabbitMQ, which is not installed. Needs apt's lists and no rights; rejects with what went wrong. */
+/** Extracts `:ra` from Debian's RabbitMQ package without installing it. Needs apt's package lists, but not root. */
 export async function installRa(): Promise<void> {
   const folder = mkdtempSync(path.join(tmpdir(), 'netsplit-ra-'));
   const run = (command: string, ...args: string[]) => promisify(execFile)(command, args, { cwd: folder });
@@ -37,7 +37,7 @@ export async function installRa(): Promise<void> {
   }
 }
 
-/** In the place of `mix deps.get`: the compiled :ra of the tests. */
+/** Replaces `mix deps.get`: copies the compiled `:ra` into the project, and makes it a path dependency. */
 export function fetchRa(cwd: string): void {
   cpSync(raFolder, path.join(cwd, 'vendor'), { recursive: true });
   const local = readdirSync(raFolder).map((name) => `{:${name.split('-')[0]}, path: "vendor/${name}", compile: "true"}`);

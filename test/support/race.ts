@@ -9,7 +9,7 @@ export const fixture = (name: string): string => readFileSync(path.join('test/la
 
 interface Options {
   readonly env?: Readonly<Record<string, string | undefined>>;
-  /** Sees the standard output so far, whenever there is more. */
+  /** Called with all standard output so far, whenever more arrives. */
   readonly onOutput?: (stdout: string, child: ChildProcess) => void;
 }
 
@@ -35,8 +35,8 @@ interface JsonScenario {
 }
 
 /**
- * What became of each race, and what should have: `bug: NAME` writes at the line that ends in `# NAME`, and all others pass.
- * It is reported at the read in the line above, unless it is one of `withoutRead`.
+ * Returns the actual and the expected result of each race. A scenario `bug: NAME` must fail with its write on the line that ends in `#
+ * NAME`, and its read on the line above, unless NAME is in `withoutRead`. All other scenarios must pass.
  */
 export function verdicts(scenarios: readonly JsonScenario[], file: string, source: string, withoutRead: readonly string[] = []) {
   const lineOf = (name: string) => source.split('\n').findIndex((line) => line.endsWith(` # ${name}`)) + 1;

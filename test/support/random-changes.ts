@@ -1,8 +1,8 @@
-/** What people do to a project between two runs, chosen at random. */
+/** Makes random changes to a project, like those a developer makes between two runs. */
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 
-/** A number below a limit. */
+/** Returns a random integer from 0 to `below - 1`. */
 export type Random = (below: number) => number;
 
 export function randomFrom(seed: number): Random {
@@ -20,7 +20,7 @@ const configurations = [
   '{ "overrides": [{ "files": ["lib/*/*.ex"], "rules": { "clock-wall-elapsed": "hint", "global-name-already-started": "off" } }] }',
 ];
 
-/** Writes a project, and returns a function that makes one change to it and says which. */
+/** Writes a project, and returns a function that makes one random change to it and returns a description of the change. */
 export function changingProject(root: string, original: Readonly<Record<string, string>>, random: Random): () => string {
   const texts = new Map<string, string>();
   const put = (file: string, text: string | undefined): void => {
@@ -37,7 +37,7 @@ export function changingProject(root: string, original: Readonly<Record<string, 
   for (const [file, text] of Object.entries(original)) put(file, text);
 
   const oneOf = <Item>(items: readonly Item[]): Item | undefined => items[random(Math.max(items.length, 1))];
-  /** Changes one match of a pattern. */
+  /** Builds a change that replaces one random match of `pattern`. */
   const inText = (pattern: RegExp, replacement: (match: string) => string) => (file: string, text: string) => {
     const match = oneOf([...text.matchAll(pattern)]);
     if (match) put(file, text.slice(0, match.index) + replacement(match[0]) + text.slice(match.index + match[0].length));

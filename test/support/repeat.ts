@@ -1,7 +1,7 @@
-/** Code that has an example many times over: what grows faster than the text shows there. */
+/** Repeats example code many times, to expose analyses whose cost grows faster than the input. */
 import type { Extract } from '../../core/elixir/extract';
 
-/** The body of every function, that many times in its place; statements that stand alone become one function. */
+/** Repeats the body of each function `times` times. A text without functions is repeated inside one new function. */
 export function inOneFunction(text: string, times: number, extract: Extract): string {
   const { modules } = extract('lib/example.ex', text);
   const clauses = modules.flatMap((module) => module.functions).flatMap((def) => def.clauses);
@@ -12,7 +12,7 @@ export function inOneFunction(text: string, times: number, extract: Extract): st
     .reduce((rest, { start, end }) => `${rest.slice(0, start)}(${`${text.slice(start, end)}\n`.repeat(times)})${rest.slice(end)}`, text);
 }
 
-/** The whole text that many times, with names of its own each time. */
+/** Repeats the whole text `times` times, with distinct module and function names in each copy. */
 export function inManyFunctions(text: string, times: number, extract: Extract): string {
   const { modules } = extract('lib/example.ex', text);
   if (modules.length === 0) return Array.from({ length: times }, (_, n) => `def run_${n}(x) do\n${text}\nend\n`).join('');

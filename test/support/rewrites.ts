@@ -1,4 +1,4 @@
-/** Refactorings that keep what a program does, and so its bugs. Each kind has several spellings. */
+/** Refactorings that preserve a program's behaviour, and therefore its bugs. Each kind has several variants. */
 import { patternIds } from '../../core/analysis/summaries/field-writes';
 import { resultsOf } from '../../core/analysis/values/data-flow';
 import { ancestorsOf, type FileFacts, type FunctionClause, functionClauseOf, isInGuard, textOf } from '../../core/elixir/facts';
@@ -7,17 +7,17 @@ import { libraryFunctionOf } from '../../core/libraries/functions';
 import type { Finding, Rule } from '../../core/lint/rule';
 import { applyEdits, overlaps, type TextEdit } from '../../core/text/positions';
 
-/** The library call that a case turns on. */
+/** The library call in a rule's case that a rewrite is applied to. */
 export interface Target {
   readonly file: FileFacts;
   readonly call: Call;
   readonly owner: FunctionClause;
 }
 
-/** Undefined where it does not apply. `added` are new files. */
+/** Returns the edits and any new files (`added`), or undefined if the rewrite does not apply to the target. */
 export type Rewrite = (target: Target) => { edits: readonly TextEdit[]; added?: Record<string, string> } | undefined;
 
-/** The calls that the findings point at come first, then those that trigger the rule. */
+/** Returns the calls that can be rewritten: first those that findings point at, then those that trigger the rule. */
 export function targetsOf(rule: Rule, file: FileFacts, findings: readonly Finding[]): readonly Target[] {
   const triggers = (rule.triggers.calls ?? []).map((name) => name.replace(/\/\d+$/, ''));
   const isTrigger = (call: Call) => triggers.includes(calledName(call)) || triggers.includes(`${call.module}.*`);
@@ -36,7 +36,7 @@ export function targetsOf(rule: Rule, file: FileFacts, findings: readonly Findin
 
 const insert = (at: number, newText: string): TextEdit => ({ range: { start: at, end: at }, newText });
 
-/** Many cases are functions without a module around them. */
+/** Whether the target is inside a `defmodule`. Many cases consist of bare functions. */
 const hasModule = ({ file, owner }: Target): boolean => textOf(file, owner.def.module.range).startsWith('defmodule');
 
 const atTop = (target: Target, code: string): TextEdit =>
@@ -48,7 +48,7 @@ const atEnd = (target: Target, code: string): TextEdit =>
 const isLiteral = (e: Expr): boolean =>
   [...descendants(e)].every(({ kind }) => /^(?:atom|alias|integer|float|string|charlist|list|tuple|pair|map)$/.test(kind));
 
-/** With brackets and full module names, so that it means the same anywhere. */
+/** Returns an expression's source so that it can be moved: bare keyword lists get brackets, and aliases in literals are expanded. */
 function standalone(file: FileFacts, e: Expr): string {
   const aliases = isLiteral(e) ? [...descendants(e)].flatMap((part) => (part.kind === 'alias' && part.name !== '' ? [part] : [])) : [];
   const edits = aliases.map(({ range, name }) => ({
@@ -59,7 +59,10 @@ function standalone(file: FileFacts, e: Expr): string {
   return e.kind === 'list' && e.bare ? `[${text}]` : text;
 }
 
-/** The call as a function of its own. With `keepsLiterals` these stay with the call, as when a person extracts it. */
+/**
+ * Returns the code fragments for extracting the call into a function `step`. With `keepsLiterals`, literal arguments move into that
+ * function instead of becoming parameters.
+ */
 function extracted({ file, call }: Target, keepsLiterals: boolean) {
   const args = call.args.map((arg, at) => {
     const isPiped = call.piped && at === 0;
@@ -102,7 +105,7 @@ const inOtherModule =
     };
   };
 
-/** A table, a name, a timeout or options. */
+/** Returns the call's literal arguments, such as a table name, a timeout or options. */
 const literalsOf = ({ call }: Target): readonly Expr[] => call.args.filter((arg, at) => !(call.piped && at === 0) && isLiteral(arg));
 
 const inAttribute =
@@ -129,7 +132,7 @@ const asDefault =
     return { edits: [head, { range: value.range, newText: 'given' }] };
   };
 
-/** `init/1` stores the value, and a callback reads it. */
+/** Moves a literal argument into the GenServer state: `init/1` stores it, and the callback reads it. */
 const inState =
   (stored: (value: string) => string, read: (state: string) => string): Rewrite =>
   (target) => {

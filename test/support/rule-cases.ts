@@ -12,12 +12,12 @@ export function casesOf({ id }: { readonly id: string }): readonly Case[] {
   return [...readPage(page, readFileSync(page, 'utf8')).cases, ...(existsSync(more) ? readCases(more, readFileSync(more, 'utf8')) : [])];
 }
 
-/** How a failure names a case. */
+/** Formats a case's location and title for failure messages. */
 export const nameOf = ({ file, line, title }: Case): string => `${file}:${line}: ${title}`;
 
 export const isElixir = ({ path }: Pick<Example, 'path'>): boolean => /\.exs?$/.test(path);
 
-/** The text of a file of cases, with the expected edits that `editsOf` gives. What is already so stays as it is written. */
+/** Updates the expected edits in a Markdown file of cases to the results of `editsOf`. Blocks that already match keep their formatting. */
 export function withEdits(source: string, cases: readonly Case[], editsOf: (one: Case) => Pick<Example, 'good' | 'suggested'>): string {
   const edits = cases.flatMap((one) => {
     const { good = one.good, suggested = one.suggested } = editsOf(one);
@@ -32,14 +32,14 @@ export function withEdits(source: string, cases: readonly Case[], editsOf: (one:
   return edits.length === 0 ? source : applyEdits(withLineFeeds(source), edits);
 }
 
-/** A labelled block of code, as a case has it. */
+/** Formats a label and a fenced code block, in the syntax of case files. */
 function block(label: string, text: string, path = defaultPath): string {
   const extension = /\.(\w+)$/.exec(path)?.[1] ?? '';
   const language = /^(?:exs?|lock)$/.test(extension) ? 'elixir' : (/^(?:yaml|toml|sh)$/.exec(extension.replace('yml', 'yaml'))?.[0] ?? '');
   return `${label}:\n\n${fenced(language, text).join('\n').trimEnd()}`;
 }
 
-/** The blocks that state these results of suggestions. */
+/** Formats the results of suggestions as "Suggested", "Or" and "And" blocks. */
 function suggestedBlocks(suggested: NonNullable<Example['suggested']>, own: string): string {
   if (suggested.length === 0) return sentences.noSuggestion;
   return suggested

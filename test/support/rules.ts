@@ -1,11 +1,11 @@
-/** Rules for tests that need any rule. */
+/** Stub rules for tests in which the specific rule does not matter. */
 
 import { callsTo } from '../../core/elixir/facts';
 import type { Call } from '../../core/elixir/ir';
 import type { Rule } from '../../core/lint/rule';
 import type { Range } from '../../core/text/positions';
 
-/** A rule that finds nothing, unless `parts` say otherwise. */
+/** Builds a rule that reports nothing by default. `parts` overrides its properties. */
 export function rule(id: string, parts: Partial<Rule> = {}): Rule {
   return {
     id,

@@ -1,14 +1,18 @@
 /**
- * Runs many test files in one process, which loads and warms up the product once. `npm test` starts one for each core. Each takes the next
- * file that no other has taken, so they end at about the same time. A file is a suite here: its hooks are its own.
- * `node:test` finds a test's suite through the last promise that was awaited, so a file's top level must not await one that an earlier file made.
+ * Runs many test files in one process, so that the product is loaded and warmed up once. `npm test` starts one such process per core. They
+ * take files from a shared queue, and so finish at about the same time. Each file becomes a suite with its own hooks.
+ * `node:test` finds a test's suite through the last awaited promise, so a file's top level must not await a promise created by an earlier
+ * file.
  */
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { describe } from 'node:test';
 import { pathToFileURL } from 'node:url';
 
-/** As scripts/testing/shared-processes.ts writes it. The file at index N is taken once the folder N exists, and has run once N/done does. */
+/**
+ * The queue directory, created by scripts/testing/shared-processes.ts. File N is claimed once `N/` exists, and finished once `N/done`
+ * exists.
+ */
 const folder = process.env.NETSPLIT_TEST_QUEUE ?? '';
 const { files, timeout }: { files: string[]; timeout: number } = JSON.parse(readFileSync(path.join(folder, 'files.json'), 'utf8'));
 

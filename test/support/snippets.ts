@@ -14,7 +14,10 @@ export function snippet(prefix: string): Snippet {
   return found;
 }
 
-/** What VS Code inserts into a file below `root`. `typed` maps the default of a tab stop, with the sample names, to what the user types over it. */
+/**
+ * Returns the text that VS Code inserts for the snippet in `file` under `root`. `typed` maps a tab stop's default text (written with the
+ * sample names) to the text that the user types over it.
+ */
 export function expand({ body }: Snippet, file: string, typed: Readonly<Record<string, string>> = {}, root = '/src/my_app/'): string {
   const source = Object.entries(typed).reduce(
     (text, [sample, value]) => text.replaceAll(`:${withNamesFromPath(sample)}}`, `:${value}}`),
@@ -28,14 +31,14 @@ export function indent(text: string, spaces: number): string {
   return text.replace(/^(?=.)/gm, ' '.repeat(spaces));
 }
 
-/** A snippet as the only content of a file where it is offered, once for each option of its choices. No two files share a module. */
+/** Expands a snippet into complete files at paths where it is offered, one for each option of its choices. Module names are unique. */
 export function filesOf(one: Snippet, app = 'my_app'): readonly { readonly path: string; readonly text: string }[] {
   const choice = /\$\{(\d+)\|([^|]*)\|\}/g;
   const source = one.body.join('\n');
   const count = Math.max(1, ...[...source.matchAll(choice)].map(([, , options = '']) => options.split(',').length));
   return Array.from({ length: count }, (_, option) => {
     const body = [source.replace(choice, (_all, index, options) => `\${${index}:${options.split(',')[option] ?? options.split(',')[0]}}`)];
-    // As long as `Thing`, the name that the templates are formatted for.
+    // The name has the same length as `Thing`, which the templates are formatted for.
     const name = `s${String(snippets.indexOf(one)).padStart(3, '0')}${option}`;
     const place = (path: string, around = (code: string) => code) => ({
       path,

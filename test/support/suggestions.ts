@@ -19,13 +19,13 @@ const extract = await createExtractor();
 
 type Place = Partial<Pick<Example, 'path' | 'project'>>;
 
-/** The files that an edit changes, by path. */
+/** An edit's title, and the new text of each file that it changes, by path. */
 export interface Edited {
   readonly title: string;
   readonly files: Readonly<Record<string, string>>;
 }
 
-/** The text at its place, as `netsplit check` sees it without settings. */
+/** Builds the context for preparing and gating edits to `text`, as `netsplit check` would with default settings. */
 export function offerContextOf({ path = 'lib/example.ex', project: others }: Place, text: string): OfferContext {
   const texts = new Map(Object.entries(others ?? {}).map(([name, other]) => [name, dedent(other)])).set(path, text);
   const sources = noSources(extract).with(new Map([...texts].filter(([name]) => isElixir(name))));
@@ -52,7 +52,7 @@ export function outcomeOfSuggestion(suggestion: Suggestion, context: OfferContex
 
 export const refusalText = ({ title, reason }: Refusal): string => `the gate refuses “${title}”: it ${reason}.`;
 
-/** What each suggestion makes of the text. One that is refused fails the test. */
+/** Applies each suggestion separately, and returns the results. Fails the test if the gate rejects one. */
 export function resultsOfSuggestions(
   { suggestions, rule }: Finding & { readonly rule?: Rule },
   place: Place,

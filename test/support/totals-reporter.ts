@@ -1,4 +1,4 @@
-// A reporter for node --test: the counts at the end of its summary, one a line.
+// A `node --test` reporter that prints only the summary counts, one per line.
 import type { TestEvent } from 'node:test/reporters';
 
 export default async function* totals(source: AsyncIterable<TestEvent>): AsyncGenerator<string> {

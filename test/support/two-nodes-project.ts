@@ -1,4 +1,4 @@
-/** An application with two stores that only one node has: login codes, and a cache for which `check` has an edit. */
+/** An application with two node-local stores: login codes, and a cache for which `check` offers an edit. */
 import { mixExs } from './lab';
 
 export const twoNodesProject = {
@@ -37,7 +37,7 @@ end
   end
 end
 `,
-  // As much of Ecto as `check` needs to see rows, which both nodes share.
+  // A minimal Ecto stub, so that `check` recognises database rows. Both nodes share these rows.
   'lib/schema.ex': `defmodule Ecto.Schema do
   defmacro __using__(_), do: quote(do: import(Ecto.Schema))
   defmacro schema(_table, _fields), do: quote(do: defstruct([:id, :name]))

@@ -1,4 +1,4 @@
-/** Tests one rule on many spellings of a small project, each with its correct twin. */
+/** Tests one rule on many variants of a small project, each in a buggy and a correct version. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { createExtractor } from '../../core/elixir/extract';
@@ -11,7 +11,7 @@ import { dedent } from '../../core/text/positions';
 import { parsedProject } from './project';
 import { resultsOfSuggestions } from './suggestions';
 
-/** By path. `«bug¦twin»` marks what differs between the two; without a mark the project is correct as it is. */
+/** File texts by path. `«buggy¦correct»` marks where the two versions differ. A project without a marker has only a correct version. */
 export type Files = Readonly<Record<string, string>>;
 
 const extract = await createExtractor();
@@ -43,7 +43,10 @@ export function findingsOf(id: string, files: Files) {
   });
 }
 
-/** Each bug is reported once, and no twin is. With `edits`, each bug also has a suggestion, and all of them clear it. */
+/**
+ * Tests that each buggy version is reported exactly once, and no correct one is. With `edits`, each finding must have a suggestion, and
+ * every suggestion must clear it.
+ */
 export function testVariations(id: string, common: Files, variations: Readonly<Record<string, Files>>, { edits = false } = {}): void {
   for (const [title, own] of Object.entries(variations)) {
     test(`${id}: ${title}`, () => {

@@ -1,6 +1,6 @@
 import { install } from './install';
 
-/** Installs packages of conda-forge, by name and version, into a folder. Rejects with what went wrong. */
+/** Installs conda-forge packages into `prefix`. `versions` maps each package name to its version. */
 export function installFromConda(prefix: string, versions: Readonly<Record<string, string>>): Promise<void> {
   const packages = Object.entries(versions).map(([name, version]) => `${name}=${version}`);
   return install(

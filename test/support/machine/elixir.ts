@@ -1,8 +1,8 @@
-// What the tests against a real Elixir need, and where it comes from.
+// Detects Elixir and Erlang/OTP, and lists their Debian packages.
 import { spawnSync } from 'node:child_process';
 import { isOnPath } from './path';
 
-/** Debian's packages: Elixir, the parts of Erlang/OTP that it does not ask for itself, and faketime to step a node's clock. */
+/** Elixir, the OTP applications that its package does not depend on, and faketime to shift a node's clock. */
 export const debianPackages = [
   'elixir',
   'erlang-dev',
@@ -18,14 +18,14 @@ const modules = ['mnesia', 'ssl', 'dbg', 'pgsql', 'jiffy'] as const;
 
 let found: readonly string[] | undefined;
 
-/** Whether Erlang/OTP has these modules. It is started once for all questions. */
+/** Whether Erlang/OTP has these modules. `erl` is started only once, and the result is cached. */
 export function erlangHas(...wanted: readonly (typeof modules)[number][]): boolean {
   const list = `[io:format("~s~n", [M]) || M <- [${modules.join()}], code:which(M) =/= non_existing], halt().`;
   found ??= spawnSync('erl', ['-noshell', '-eval', list], { encoding: 'utf8' }).stdout?.split(/\s+/) ?? [];
   return wanted.every((name) => found?.includes(name));
 }
 
-/** Why the tests cannot use Elixir here; undefined when they can. */
+/** Returns why Elixir tests cannot run on this machine, or undefined if they can. */
 export function elixirMissing(): string | undefined {
   const absent = ['elixir', 'faketime'].find((program) => !isOnPath(program));
   if (absent) return `there is no \`${absent}\` on the PATH`;

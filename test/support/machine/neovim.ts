@@ -1,10 +1,9 @@
-// What the tests in a real Neovim need, and where it comes from.
+// Detects Neovim, and names its Debian package.
 import { spawnSync } from 'node:child_process';
 
-/** Debian's packages. */
 export const debianPackages = ['neovim'];
 
-/** Why the tests cannot use Neovim here; undefined when they can. */
+/** Returns why Neovim tests cannot run on this machine, or undefined if they can. */
 export function neovimMissing(): string | undefined {
   const { stdout, error } = spawnSync('nvim', ['--version'], { encoding: 'utf8' });
   if (error) return 'there is no `nvim` on the PATH';

@@ -1,10 +1,9 @@
-// What the tests against a real Redis need, and where it comes from.
+// Detects Redis, and names its Debian package.
 import { isOnPath } from './path';
 
-/** Debian's packages. */
 export const debianPackages = ['redis-server'];
 
-/** Why the tests cannot use Redis here; undefined when they can. */
+/** Returns why Redis tests cannot run on this machine, or undefined if they can. */
 export function redisMissing(): string | undefined {
   return isOnPath('redis-server') ? undefined : 'there is no `redis-server` on the PATH';
 }
