@@ -3,48 +3,44 @@ import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { isErrorOrWarning, keyOf, readScore } from '../quality/tables';
 import { root } from '../root';
-import { corpusFolder, type Row, strictest, table, verdicts } from './corpus';
+import { corpusFolder, type Row, table, verdicts } from './corpus';
 
 export function qualityPage(): string {
-  const newest = table('verdicts.tsv').at(-1)?.round;
-  const current = (name: string) => table(name).filter(({ round }) => round === newest);
-  const [repositories, findings] = [current('repositories.tsv'), current('verdicts.tsv')];
-  const lines = sum(repositories.map((one) => Number(one.lines)));
-  const [incidents, audited, decisions] = [table('incidents.tsv'), table('audit.tsv'), table('decisions.tsv')];
-  const edits = table('edits.tsv').filter(({ sample }) => sample === '4');
-  const decided = decisions.filter(({ round }) => round === decisions.at(-1)?.round);
+  const sampled = table('sampled-findings.tsv');
+  const sampledWarnings = sampled.filter(({ severity }) => severity !== 'info');
+  const added = latest('new-findings.tsv', 'sample');
+  const edits = latest('edits.tsv', 'sample');
+  const decided = latest('decisions.tsv', 'round');
   const share = (rows: readonly Row[], column: string, value: string) => `${tally(rows, column, value)} of ${rows.length}`;
-  const heldBack = incidents.filter(({ half }) => half === 'held back');
+  const heldBack = table('incidents.tsv').filter(({ half }) => half === 'held back');
   const score = readScore(corpusFolder);
   const warnings = new Set(score.filter(isErrorOrWarning).map(keyOf));
-  const remaining = findings.filter(({ repository = '', rule = '', ...at }) =>
+  const planted = score.filter(({ rule }) => rule === 'planted');
+  const remaining = [...sampledWarnings, ...added].filter(({ repository = '', rule = '', ...at }) =>
     warnings.has(keyOf({ repository, rule, place: `${at.path}:${at.line}` })),
   );
-  const reviews = table('reviews.tsv').filter(({ sample }, _, all) => sample === all.at(-1)?.sample);
+  const reviews = latest('reviews.tsv', 'sample');
   const statements = (label: string) => sum(reviews.map((one) => Number(one[label])));
   const figures: Readonly<Record<string, string | number>> = {
-    labelled: findings.length,
-    shares: shares(findings),
-    repositories: repositories.length,
-    millionLines: (lines / 1e6).toFixed(1),
-    remaining: remaining.length,
-    remainingShares: shares(remaining),
-    planted: score.filter(({ rule, severity }) => rule === 'planted' && severity !== 'none').length,
+    sampled: verdictCells(sampledWarnings),
+    added: verdictCells(added),
+    remaining: verdictCells(remaining),
+    information: verdictCells(sampled.filter(({ severity }) => severity === 'info')),
+    repositories: latest('repositories.tsv', 'round').length,
+    planted: `${planted.filter(({ severity }) => severity !== 'none').length} of ${planted.length}`,
+    plantedWarnings: planted.filter(isErrorOrWarning).length,
     heldBack: recall(heldBack),
-    audited: recall(audited),
-    lost: [...heldBack, ...audited].filter(({ rule, rerun }) => rule && rerun === 'missed').length || 'none',
+    audited: recall(table('audit.tsv')),
     edits: edits.length,
     editVerdicts: [tally(edits, 'verdict', 'merge'), ...['harmless', 'worse'].map((harm) => tally(edits, 'harm', harm))].join(' | '),
     editRepositories: new Set(edits.map(({ repository }) => repository)).size,
     infoEdits: tally(edits, 'severity', 'info'),
     decidedRight: share(decided, 'right', 'yes'),
     expressible: share(decided, 'expressible', 'yes'),
-    decidedRightInRerun: tally(decided, 'rerunRight', 'yes'),
     reviews: reviews.length,
     statements: sum(['true', 'misleading', 'false'].map(statements)),
     falseStatements: statements('false'),
     misleadingStatements: statements('misleading'),
-    agreed: share(reviews, 'agrees', 'yes'),
   };
   const page = readFileSync(path.join(root, 'scripts/generated/quality-page.md'), 'utf8');
   return page.replace(/\{\{(\w+)\}\}/g, (whole, name: string) => String(figures[name] ?? whole));
@@ -53,19 +49,18 @@ export function qualityPage(): string {
 const sum = (numbers: readonly number[]) => numbers.reduce((all, one) => all + one, 0);
 const tally = (rows: readonly Row[], column: string, value: string) => rows.filter((one) => one[column] === value).length;
 
-/** The cells of a row of the recall table. A bug that was not rerun counts as neither found nor missed. */
-function recall(bugs: readonly Row[]): string {
-  const tried = bugs.filter(({ rerun }) => rerun && rerun !== 'not rerun');
-  const blind = bugs.filter(({ rule }) => rule).length;
-  const found = tried.length - tally(tried, 'rerun', 'missed');
-  return `${blind} of ${bugs.length} | ${found} of ${tried.length} | ${bugs.length - tried.length}`;
+const recall = (bugs: readonly Row[]): string => `${bugs.filter(({ rule }) => rule).length} of ${bugs.length}`;
+
+/** The rows of a table's last sample. `column` numbers the samples. */
+function latest(name: string, column: string): readonly Row[] {
+  const rows = table(name);
+  return rows.filter((row) => row[column] === rows.at(-1)?.[column]);
 }
 
-function shares(findings: readonly Row[]): string {
-  return verdicts
-    .map((verdict) => {
-      const count = findings.filter((finding) => strictest(finding) === verdict).length;
-      return `${count} (${Math.round((count / Math.max(findings.length, 1)) * 100)} %)`;
-    })
-    .join(' | ');
+function verdictCells(findings: readonly Row[]): string {
+  const shares = verdicts.map((verdict) => {
+    const count = tally(findings, 'verdict', verdict);
+    return `${count} (${Math.round((count / Math.max(findings.length, 1)) * 100)} %)`;
+  });
+  return [findings.length, ...shares].join(' | ');
 }
