@@ -4,7 +4,7 @@ import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
 import { writeMixArchive } from '../../scripts/bundling/mix';
-import { temporaryDirectory } from './lab';
+import { temporaryDirectory, writeProject } from './lab';
 import { type Env, inTerminal, packageIn, succeeds } from './mix-package';
 
 /**
@@ -18,9 +18,12 @@ export async function followTutorial(env: Env, replaces: (command: string, cwd: 
   succeeds('mix archive.install --force netsplit.ez', cwd, env);
 
   const ran: string[] = [];
-  const blocks = [...readFileSync('docs/tutorial.md', 'utf8').matchAll(/^```(\w+)\n([\s\S]*?)\n```$/gm)];
+  const page = readFileSync('docs/tutorial.md', 'utf8');
+  const [, snippetFile = ''] = /create `(\S+)`/.exec(page) ?? [];
+  const blocks = [...page.matchAll(/^```(\w+)\n([\s\S]*?)\n```$/gm)];
   for (const [index, [, language, text = '']] of blocks.entries()) {
     if (language === 'diff') edit(cwd, text);
+    if (language === 'elixir') writeProject({ [snippetFile]: `${text}\n` }, cwd);
     if (language !== 'sh') continue;
     const commands = text.split(/(?<!\\)\n/);
     const [, next, output = ''] = blocks[index + 1] ?? [];
