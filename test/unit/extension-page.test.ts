@@ -26,7 +26,7 @@ test('the Details and Changelog tabs have no local link or image, which VS Code 
 });
 
 test('the extension page links its images under an HTTPS base URL, and rejects a local one', () => {
-  const names = ['editor.png', 'design.png', 'drill.png'];
+  const names = ['design.png', 'editor.png', 'drill.png'];
   for (const name of names) assert.ok(readdirSync('docs/images').includes(name), name);
   for (const url of ['https://example.com/images', 'https://example.com/images/'])
     assert.deepEqual(
