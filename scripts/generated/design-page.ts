@@ -7,6 +7,6 @@ export const designPage = (snippets: Snippets): string => `# Design reference
 
 <!-- Written by \`npm run generate\` from scripts/generated/design-page.ts. -->
 
-This page covers the snippets, and the code, terms and tools of [the wizard](design.md).
+The guide is [Design](design.md).
 
 ${[snippetsSection(snippets), recipesSection(), conceptsSections()].join('\n')}`;

@@ -56,3 +56,16 @@ test('prose wraps at 120 columns, not counting the targets of links', () => {
 test('the README has at most 130 lines', () => {
   assert.ok(readFileSync('README.md', 'utf8').trimEnd().split('\n').length <= 130);
 });
+
+/** Counts as `wc -w` does, so code and the bars of tables count too. */
+const wordsIn = (files: readonly string[]): number => files.flatMap((file) => readFileSync(file, 'utf8').match(/\S+/g) ?? []).length;
+
+test("the user's manual has fewer than 29,000 words", () => {
+  const words = wordsIn(pagesIn('docs'));
+  assert.ok(words < 29_000, `It has ${words}.`);
+});
+
+test('the changelog has at most 400 words', () => {
+  const words = wordsIn(['CHANGELOG.md']);
+  assert.ok(words <= 400, `It has ${words}.`);
+});
