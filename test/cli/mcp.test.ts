@@ -1,4 +1,4 @@
-/** `netsplit mcp` as an assistant has it: through the client of the protocol's own SDK. */
+/** Tests `netsplit mcp` through the MCP SDK's client, as an assistant would use it. */
 
 import assert from 'node:assert/strict';
 import { readFileSync, symlinkSync } from 'node:fs';
@@ -33,7 +33,7 @@ function start(t: TestContext, cwd: string, flags: readonly string[] = []) {
   return talk(t, new StdioClientTransport({ command: process.execPath, args: [bundle, 'mcp', ...flags], cwd, stderr: 'inherit' }));
 }
 
-/** The server in this process. */
+/** Runs the server in this process and connects a client to it. */
 async function connect(t: TestContext, cwd: string) {
   const [near, far] = InMemoryTransport.createLinkedPair();
   await serve([cwd], far);
@@ -56,7 +56,7 @@ async function talk(t: TestContext, transport: Transport): Promise<{ readonly cl
 
 const wordsOf = (text: string): number => text.split(/\s+/).filter((word) => word !== '').length;
 
-test('the tools only read, and say in few words when to use them', async (t) => {
+test('the default tools are read-only, and each description says in at most 40 words when to use it', async (t) => {
   const { client } = await connect(t, directory(t, {}));
   const { tools } = await client.listTools();
   assert.deepEqual(
@@ -70,7 +70,7 @@ test('the tools only read, and say in few words when to use them', async (t) => 
   }
 });
 
-test('check leaves out the baseline of .netsplit.json, and says so', async (t) => {
+test('check hides findings in the baseline named by .netsplit.json, and counts them', async (t) => {
   const cwd = directory(t, { 'lib/a.ex': elapsed, '.netsplit.json': '{ "baseline": "known.json" }' });
   await netsplit(['check', '--write-baseline', 'known.json'], { cwd });
   const { call } = await connect(t, cwd);
@@ -78,7 +78,7 @@ test('check leaves out the baseline of .netsplit.json, and says so', async (t) =
   assert.match((await call('check', { noBaseline: true })).text, /^lib\/a\.ex:5: /);
 });
 
-test('without --allow-run, nothing runs, and the assistant learns how the user allows it', async (t) => {
+test('without --allow-run, race, drill and verify are absent, and the instructions explain how to enable them', async (t) => {
   const { client, call } = await connect(t, directory(t, { 'mix.exs': mix }));
   assert.ok(Buffer.byteLength(client.getInstructions() ?? '') <= 2048, 'some clients truncate longer instructions');
   for (const text of [client.getInstructions(), (await call('explain_rule', { rule: 'drill-file' })).text])
@@ -90,7 +90,7 @@ test('without --allow-run, nothing runs, and the assistant learns how the user a
   }
 });
 
-test('with --allow-run there are race, drill and verify, which say that they run code', async (t) => {
+test('--allow-run adds race, drill and verify, which are marked as running code', async (t) => {
   const root = directory(t, { 'mix.exs': mix, 'lib/a.ex': elapsed });
   const { client, call } = await start(t, directory(t, {}), ['--allow-run', root]);
   assert.match((await call('check')).text, /^lib\/a\.ex:5: /);
@@ -145,7 +145,7 @@ test('race, drill and verify refuse bad arguments before anything runs', async (
   assert.match((await call('verify')).text, /keep it with `race` with `fromTests: true, save: true` or `drill` with `save`/);
 });
 
-test('check answers for the files as they are now', async (t) => {
+test('check sees files that changed since the previous call', async (t) => {
   const root = directory(t, { 'mix.exs': mix, 'lib/a.ex': elapsed, 'lib/b.ex': clean });
   const { call } = await connect(t, root);
   const before = await call('check');
@@ -165,7 +165,7 @@ test('check and the review name a file with a syntax error', async (t) => {
   assert.match((await call('review_cluster')).text, /Files not fully checked[\s\S]*lib\/a\.ex:1/);
 });
 
-test('check tells what is new since a commit', async (t) => {
+test('check with `since` reports only findings that are new since that commit', async (t) => {
   const root = repository(t, { 'mix.exs': mix, 'lib/a.ex': elapsed, 'lib/b.ex': clean });
   const { call } = await connect(t, root);
   assert.equal((await call('check', { since: 'main' })).text, 'No new findings in 3 files.');
@@ -176,7 +176,7 @@ test('check tells what is new since a commit', async (t) => {
   );
 });
 
-test('what cannot be answered says where and what to do', async (t) => {
+test('invalid arguments and paths outside the project fail with a specific message', async (t) => {
   const elsewhere = directory(t, { 'secret.ex': elapsed });
   const root = directory(t, { 'mix.exs': mix, 'lib/a.ex': clean });
   symlinkSync(path.join(elsewhere, 'secret.ex'), path.join(root, 'lib/link.ex'));
@@ -196,7 +196,7 @@ test('what cannot be answered says where and what to do', async (t) => {
   assert.match(await failure('explain_rule', { rule: 'clock-wall-elapse' }), /Did you mean `clock-wall-elapsed`\?/);
 });
 
-test('answers are short, on projects with many findings and for every rule', async (t) => {
+test('check, review_cluster and explain_rule stay within their word limits', async (t) => {
   for (const example of ['inventory', 'tickets', 'presence', 'ledger']) {
     const { call } = await connect(t, path.resolve('examples', example));
     const found = await call('check');
@@ -216,7 +216,7 @@ test('answers are short, on projects with many findings and for every rule', asy
   }
 });
 
-test('decide takes from the project what it answers, and asks only for what can change the recommendation', async (t) => {
+test('decide infers answers from the project, and asks only questions that can change the recommendation', async (t) => {
   const { call } = await connect(t, directory(t, { 'mix.exs': mix }));
   const cart = await call('decide', { kind: 'cart' });
   assert.match(cart.text, /^Keep carts in a `DeltaCrdt/);
@@ -252,13 +252,13 @@ test('decide reopens a saved decision, and --write says when it replaces one', a
   assert.match((await netsplit(args, { cwd })).stderr, /It replaces: Let a `:global` name/);
 });
 
-test('the home directory is no project', async () => {
+test('the server refuses the home directory as a project', async () => {
   const { status, stderr } = await netsplit(['mcp'], { cwd: homedir() });
   assert.equal(status, 2);
   assert.match(stderr, /not a project\. Pass the project directory/);
 });
 
-test('decide does not take the StatefulSet of another program for the size of the cluster', async (t) => {
+test("decide does not infer the cluster size from another program's StatefulSet", async (t) => {
   const set = 'apiVersion: apps/v1\nkind: StatefulSet\nmetadata:\n  name: spire-server\nspec:\n  replicas: 5\n';
   const { call } = await start(t, directory(t, { 'mix.exs': mix, 'k8s/spire.yaml': set }));
   assert.match((await call('decide', { kind: 'inventory', runs: ['none'] })).text, /2 of 3 voters/);
@@ -274,7 +274,7 @@ test('check shows the suggestions of a finding as diffs', async (t) => {
   );
 });
 
-test('check names the call that designs an election anew', async (t) => {
+test('check points to the `decide` tool for a finding about leader election', async (t) => {
   const { call } = await connect(t, directory(t, umbrella));
   assert.match((await call('check')).text, /\n {2}Design: `decide` with `kind: "leader"`$/m);
 });
@@ -298,7 +298,7 @@ test('doctor reads text, a log inside the project, or only the project', async (
   assert.deepEqual(await call('doctor', { text: ' ' }), { text: 'The log is empty.', failed: true });
 });
 
-test('the review has its evidence, and doctor its probe', async (t) => {
+test('review_cluster returns evidence on request, and doctor returns the probe script', async (t) => {
   const { call } = await connect(t, path.resolve('examples/election'));
   const { text } = await call('review_cluster', { evidence: true });
   assert.match(text, /## In a partition/);
@@ -306,7 +306,7 @@ test('the review has its evidence, and doctor its probe', async (t) => {
   assert.equal((await call('doctor', { probe: true })).text, probeScript);
 });
 
-test('each argument of a run is a flag of its command', () => {
+test('the arguments of race, drill and verify map to CLI flags', () => {
   for (const tool of ['race', 'drill', 'verify'] as const)
     assert.deepEqual(
       Object.keys(schemas[tool].shape).filter((name) => !flagsOfCommands[tool]?.includes(flagOf(name))),
@@ -323,7 +323,7 @@ test('each argument of a run is a flag of its command', () => {
   assert.deepEqual(flagsOf({ tests: true, setup: '' }), []);
 });
 
-test('advice names tools and arguments', () => {
+test('CLI commands and flags in advice are reworded as MCP tools and arguments', () => {
   for (const [tool, text, expected] of [
     ['drill', 'Use --settle to wait longer.', 'Use `settle` to wait longer.'],
     ['drill', 'Try --scenario boot-together --repeat 10.', 'Try `scenarios: ["boot-together"], repeat: 10`.'],
@@ -360,7 +360,7 @@ test('the user’s text and the flags of other programs are not reworded', () =>
   );
 });
 
-test('each flag that the lab advises has an argument, unless it is the user’s decision or formats output', () => {
+test('flags in lab messages have tool arguments, except --database-host, --explore-list and --history', () => {
   const left = messagesIn('lab').flatMap(({ file, text }) => {
     const tool = (['verify', 'race'] as const).find((name) => file.includes(name)) ?? 'drill';
     const flags = text.includes(' ') ? (inToolWords(text, tool).match(/(?<=--)[a-z-]+/g) ?? []) : [];
@@ -369,7 +369,7 @@ test('each flag that the lab advises has an argument, unless it is the user’s 
   assert.deepEqual([...new Set(left)].sort(), ['database-host', 'explore-list', 'history']);
 });
 
-test('no explanation names a command that has a tool', async (t) => {
+test('explain_rule mentions no CLI command that has an MCP tool', async (t) => {
   const { call } = await connect(t, directory(t, {}));
   for (const rule of [...[...rules, ...labRules].map(({ id }) => id), 'race-file', 'drill-file'])
     assert.doesNotMatch(
@@ -378,7 +378,7 @@ test('no explanation names a command that has a tool', async (t) => {
     );
 });
 
-test('the syntax topics have every keyword that the parsers name', async (t) => {
+test('the race-file and drill-file topics document every keyword that the parsers mention', async (t) => {
   const cwd = directory(t, {});
   const { call } = await connect(t, cwd);
   for (const kind of ['race', 'drill']) {

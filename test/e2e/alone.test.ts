@@ -1,4 +1,4 @@
-/** The first minutes with Netsplit as the only extension: its page, the walkthrough, and the colours of Elixir. */
+/** Tests first use with Netsplit as the only extension: its details page, the walkthrough and Elixir syntax highlighting. */
 import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
@@ -68,7 +68,7 @@ step('every step of the walkthrough shows its picture', async () => {
   for (const { id } of [...steps].reverse()) {
     await openWalkthroughStep(id);
     const picture = workbench.page.locator(`.getting-started-media img[srcset*="${id}-"]:visible`);
-    // Rejects where the picture is broken.
+    // decode() rejects if the image is broken.
     await picture.evaluate((image) => (image as unknown as { decode(): Promise<void> }).decode());
     await workbench.picture(`walkthrough ${id}`);
   }
@@ -157,7 +157,7 @@ step('Apply All Safe Fixes counts its fixes, and says when none is left', async 
   await message('No safe fixes in votes.ex.').waitFor();
 });
 
-step('the example on the page is underlined, and is fixed as the page says', async () => {
+step('the example on the extension page is underlined, and its quick fix works', async () => {
   await workbench.open('example.ex');
   await workbench.underlined('error').waitFor();
   await workbench.line('length(acks) >= quorum').click();
@@ -165,7 +165,7 @@ step('the example on the page is underlined, and is fixed as the page says', asy
   await workbench.line('quorum = div(cluster_size, 2) + 1').waitFor();
 });
 
-/** A piece of the editor's text that has a colour of its own. */
+/** Locates the syntax token with exactly this text. */
 const token = (text: string) => workbench.editor.locator('.view-line span span').getByText(text, { exact: true }).first();
 
 for (const [theme, kind] of [
@@ -180,14 +180,14 @@ for (const [theme, kind] of [
     await workbench.pick(theme);
     await workbench.page.locator(`.monaco-workbench.${kind}`).waitFor();
     const pieces = ['defmodule', 'Inventory.Leader', 'start_link', ':tick', '"leader"', '5_000'];
-    // Each class stands for one colour of the theme, and mtk1 for that of plain text.
+    // Each CSS class is one theme colour; mtk1 is the colour of plain text.
     const coloured = (text: string) => token(text).and(workbench.editor.locator(':not(.mtk1)')).getAttribute('class');
     assert.equal(new Set(await Promise.all(pieces.map(coloured))).size, pieces.length);
     await workbench.picture(`colours ${theme}`);
   });
 }
 
-/** Waits until VS Code's token inspector describes `defmodule` in this way. */
+/** Waits until VS Code's token inspector, opened on `defmodule`, matches the filter. */
 async function inspect(filter: { hasText: string; hasNotText: string }): Promise<void> {
   const inspector = workbench.page.locator('.token-inspect-widget');
   await workbench.open('leader.ex');
@@ -197,7 +197,7 @@ async function inspect(filter: { hasText: string; hasNotText: string }): Promise
   await workbench.page.keyboard.press('Escape');
 }
 
-step('when an extension with a grammar is installed, only its colours remain', async () => {
+step("installing an extension with an Elixir grammar turns off Netsplit's highlighting", async () => {
   await inspect({ hasText: 'semantic token type', hasNotText: 'source.elixir' });
   await install(packageNeighbour);
   // The grammar colours the parts of a module's name one by one; a semantic token would join them.
@@ -205,7 +205,7 @@ step('when an extension with a grammar is installed, only its colours remain', a
   await inspect({ hasText: 'source.elixir', hasNotText: 'semantic token type' });
 });
 
-step('when it is uninstalled, the colours of Netsplit are back', async () => {
+step("uninstalling the grammar extension restores Netsplit's highlighting", async () => {
   await openExtensionPage('elixir-colours');
   await workbench.page.locator('.extension-editor').getByRole('button', { name: 'Uninstall' }).first().click();
   await workbench.open('leader.ex');

@@ -1,4 +1,4 @@
-/** What the light bulb and a failure's page hand to VS Code's chat. It has its own window, which starts with the chat enabled. */
+/** Tests the prompts that the light bulb and the failure page pass to VS Code's chat. Needs its own window, with chat enabled. */
 import assert from 'node:assert/strict';
 import { cpSync } from 'node:fs';
 import { shortMethod } from '../../design/assistant/method';
@@ -33,7 +33,7 @@ const step = story('chat', {
 const input = () => workbench.page.locator('.interactive-input-part .monaco-editor:visible').first();
 const clipboard = () => workbench.page.evaluate<string>('navigator.clipboard.readText()');
 
-/** The input draws only its visible lines, so its text is cut to the clipboard. */
+/** Reads and clears the chat input by cutting it to the clipboard, because only its visible lines are in the DOM. */
 async function takeChatInput(): Promise<string> {
   await input().locator('.view-line').nth(3).waitFor();
   await input().click();
@@ -61,7 +61,7 @@ async function assertNotOffered(file: string): Promise<void> {
 
 let prompt = '';
 
-step('the light bulb fills in the finding, its masked code and the method, and does not send them', async () => {
+step('the light bulb prefills the chat with the finding, masked code and investigation method, without sending', async () => {
   await workbench.page.context().grantPermissions(['clipboard-read', 'clipboard-write']);
   await goToFinding('gossip.ex');
   await workbench.quickFix(title);
@@ -71,9 +71,9 @@ step('the light bulb fills in the finding, its masked code and the method, and d
   assert.doesNotMatch(prompt, /hunter2|\s[#@]\w/);
 });
 
-step('a finding with a fix does not offer it', () => assertNotOffered('tally.ex'));
+step('a finding with a fix does not offer the assistant', () => assertNotOffered('tally.ex'));
 
-step('the page of a failure hands over its file and steps', async () => {
+step('the failure page prefills the chat with the race file and its steps', async () => {
   await workbench.page.getByRole('tab', { name: /^Testing/ }).click();
   await expand('inventory');
   await expand('polls.race.exs');
@@ -91,7 +91,7 @@ step('the prompt files are slash commands', async () => {
   await workbench.page.keyboard.press('Escape');
 });
 
-step('without a chat it is absent, and the palette copies the same prompt', async () => {
+step('with chat disabled the assistant is not offered, and Copy the Prompt copies the same prompt', async () => {
   writeProject({ '.vscode/settings.json': JSON.stringify({ 'chat.disableAIFeatures': true }) }, folder);
   await shown().getByRole('button', { name: title }).waitFor({ state: 'detached' });
   await workbench.run('View: Close All Editors');

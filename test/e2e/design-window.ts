@@ -1,4 +1,4 @@
-/** The design page in the window, and the files that it writes. */
+/** Helpers to locate the design page and to wait for the files that it writes. */
 import { existsSync, readFileSync, watch } from 'node:fs';
 import path from 'node:path';
 import type { FrameLocator, Locator } from 'playwright-core';
@@ -13,7 +13,7 @@ export function previewButton(name: 'Apply' | 'Discard'): Locator {
   return workbench.page.locator('.editor-actions').getByRole('button', { name, exact: true });
 }
 
-/** Waits until a file of the folder holds a text, and returns all of it. */
+/** Waits until the workspace file contains `text`, and returns its content. */
 export async function fileWith(name: string, text: string): Promise<string> {
   const file = path.join(folder, name);
   const read = () => (existsSync(file) ? readFileSync(file, 'utf8') : '');

@@ -1,4 +1,4 @@
-/** The picture of a drill in the docs: `examples/election` on real nodes. `npm run pictures` takes it. */
+/** Takes the drill screenshot for the docs by running `examples/election` on real nodes. Used by `npm run pictures`. */
 import { spawnSync } from 'node:child_process';
 import { cpSync, readFileSync, rmSync } from 'node:fs';
 import path from 'node:path';
@@ -7,7 +7,7 @@ import { scratchFolder } from './host/server';
 
 const width = 920;
 
-/** Writes the top of the HTML file, down to the end of the first failure. */
+/** Saves a screenshot of the HTML report, from the top to the end of the first failure. */
 export async function takeDrillPicture(file: string): Promise<void> {
   const scratch = scratchFolder();
   const [cwd, html] = [path.join(scratch, 'election'), path.join(scratch, 'drill.html')];

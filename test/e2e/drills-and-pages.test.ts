@@ -1,4 +1,4 @@
-/** Stories that share one window. The drill is first, because its drill file has to activate the extension. */
+/** Runs several UI suites in one window. The drill suite is first, because its drill file has to activate the extension. */
 import './stories/drill';
 import './stories/explore';
 import './stories/simulator';

@@ -1,4 +1,4 @@
-/** Stories that share one window. The race is first, because its race file has to activate the extension. */
+/** Runs several UI suites in one window. The race suite is first, because its race file has to activate the extension. */
 import './stories/race';
 import './stories/generated-code';
 import './stories/four-bugs';

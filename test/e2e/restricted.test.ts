@@ -1,4 +1,4 @@
-/** The extension in a folder that the user does not trust: everything works but races, which would run its code. */
+/** Tests the extension in an untrusted folder, where everything works except races, which would run the folder's code. */
 import assert from 'node:assert/strict';
 import { cpSync, rmSync } from 'node:fs';
 import path from 'node:path';
@@ -9,7 +9,7 @@ import { createProfile } from './host/profile';
 import { installExtension, pageAddress, scratchFolder, startServer } from './host/server';
 import { workbenchOf } from './workbench';
 
-test('in Restricted Mode code is underlined and mended, and races are refused and not listed until the folder is trusted', async (t) => {
+test('in Restricted Mode diagnostics and quick fixes work, but races are refused and unlisted until the folder is trusted', async (t) => {
   const scratch = scratchFolder();
   const folder = path.join(scratch, 'inventory');
   cpSync('examples/inventory', folder, { recursive: true });

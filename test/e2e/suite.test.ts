@@ -1,4 +1,4 @@
-/** The extension in VS Code's extension host: what `suite/` says, run by `@vscode/test-electron`. */
+/** Runs the tests of `suite/` in VS Code's extension host, through `@vscode/test-electron`. */
 import assert from 'node:assert/strict';
 import { cpSync, existsSync, readFileSync, rmSync } from 'node:fs';
 import path from 'node:path';
@@ -30,7 +30,7 @@ test('in the extension host', async (t) => {
     (error: unknown) => error,
   );
 
-  // VS Code also exits with 0 when the extension host dies under the tests: only what they wrote themselves counts.
+  // VS Code exits with 0 even if the extension host dies during the tests, so rely on their results file.
   assert.ok(existsSync(results), `The tests did not start: ${failure}`);
   const { running, results: outcomes }: Results = JSON.parse(readFileSync(results, 'utf8'));
   for (const { title, took, error } of outcomes) {
@@ -43,7 +43,7 @@ test('in the extension host', async (t) => {
   assert.equal(failure, undefined);
 });
 
-/** VS Code itself where it can be shown and downloaded, else what takes its place. */
+/** Returns desktop VS Code if there is a display and it can be downloaded, else the headless launcher. */
 async function executable(): Promise<string> {
   const launcher = path.resolve('out/test/e2e/launcher.mjs');
   if (process.env.DISPLAY === undefined) return launcher;

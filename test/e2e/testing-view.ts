@@ -1,11 +1,11 @@
-/** The Testing view, and what a run in it opens. */
+/** Locators and actions for the Testing view, and for the dialogs, problems and pages of its runs. */
 import { workbench } from './window';
 
 export const row = (label: string | RegExp) => workbench.page.locator('.test-explorer').getByRole('treeitem', { name: label });
 export const dialog = () => workbench.page.locator('.monaco-dialog-box');
 export const problem = (text: string) => workbench.problems().filter({ hasText: text });
 
-/** For what waits on real nodes. */
+/** A longer timeout for steps that wait on real nodes. */
 export const slow = { timeout: 240_000 };
 
 export async function runItem(label: string): Promise<void> {
@@ -14,7 +14,7 @@ export async function runItem(label: string): Promise<void> {
 }
 
 export async function expand(label: string): Promise<void> {
-  // A file is listed before the server has parsed it.
+  // Wait until the row is expandable: a file is listed before the server has parsed it.
   await row(label).and(workbench.page.locator('[aria-expanded]')).waitFor();
   if ((await row(label).getAttribute('aria-expanded')) === 'false') await row(label).locator('.monaco-tl-twistie').click();
 }

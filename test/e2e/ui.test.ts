@@ -1,4 +1,4 @@
-/** The extension in VS Code's window, installed from its VSIX beside another Elixir extension, as a person uses it. */
+/** Tests the editor UI, with the extension installed from its VSIX beside another Elixir extension. */
 import assert from 'node:assert/strict';
 import { mkdirSync, readFileSync, watch, writeFileSync } from 'node:fs';
 import path from 'node:path';
@@ -47,7 +47,7 @@ step('findings of an opened file are underlined', async () => {
   assert.equal(await workbench.messages().count(), 0, 'A message lies over the window.');
 });
 
-step('while a file is being looked at, the status says so', async () => {
+step('the language status shows that a file is being checked', async () => {
   const [id] = serverProcesses(process.pid);
   assert.ok(id !== undefined);
   const rows = workbench.statusRows();
@@ -65,7 +65,7 @@ step('while a file is being looked at, the status says so', async () => {
   await workbench.page.keyboard.press('Control+z');
 });
 
-step('the language status says what was found, and which configuration holds', async () => {
+step('the language status shows the finding counts and the configuration file', async () => {
   const rows = workbench.statusRows();
   await workbench.point(
     workbench.status,
@@ -76,7 +76,7 @@ step('the language status says what was found, and which configuration holds', a
   await workbench.line('defmodule Inventory.Quorum do').click();
 });
 
-step('the Problems panel lists them with rule and place, and the other end of each', async () => {
+step('the Problems panel lists findings with rule, line and related location', async () => {
   await workbench.run('Problems: Focus on Problems View');
   const rows = workbench.problems();
   await rows.filter({ hasText: 'quorum-forgets-self' }).waitFor();
@@ -94,7 +94,7 @@ step('the Problems panel lists them with rule and place, and the other end of ea
   );
 });
 
-step('the pointer shows what is wrong and why it matters, with the fix in sight', async () => {
+step('the hover explains a finding and shows its fix without scrolling', async () => {
   await workbench.run('View: Toggle Primary Side Bar Visibility');
   const hover = workbench.hover().filter({ hasText: 'half of `cluster_size` is not a majority' }).first();
   const fix = hover.locator('a', { hasText: 'Require one more than half' });
@@ -110,11 +110,11 @@ for (const [theme, kind] of [
   ['Dark High Contrast', 'hc-black'],
   ['Dark Modern', 'vs-dark'],
 ] as const) {
-  step(`findings are seen in ${theme}, and no other colours than without Netsplit`, async () => {
+  step(`findings are shown in ${theme}, and Netsplit adds no bracket colours`, async () => {
     await workbench.run('Preferences: Color Theme');
     await workbench.pick(theme);
     await workbench.page.locator(`.monaco-workbench.${kind}`).waitFor();
-    // Brackets are those of the other Elixir extension; `do` and `end` are none.
+    // Only the other Elixir extension's brackets are coloured, so `do` and `end` are not.
     const brackets = workbench.editor.locator('[class*="bracket-highlighting"]');
     await brackets.filter({ hasText: '(' }).first().waitFor();
     assert.deepEqual([...new Set(await brackets.allInnerTexts())].sort(), ['(', ')', '[', ']']);
@@ -125,7 +125,7 @@ for (const [theme, kind] of [
   });
 }
 
-step('the light bulb mends the code, and the finding is gone', async () => {
+step('the light bulb fixes the code and the finding disappears', async () => {
   await workbench.line('length(acks) >= quorum').click();
   await workbench.bulb().click();
   await workbench.choose('Require one more than half');
@@ -133,7 +133,7 @@ step('the light bulb mends the code, and the finding is gone', async () => {
   await workbench.problems().filter({ hasText: 'quorum-half-is-not-majority' }).waitFor({ state: 'detached' });
 });
 
-step('so does the link below a message', async () => {
+step('the fix link in the hover fixes the code', async () => {
   const { page } = workbench;
   await page.keyboard.press('Control+z');
   const fix = workbench.hover().locator('a', { hasText: 'Require one more than half' }).first();
@@ -142,7 +142,7 @@ step('so does the link below a message', async () => {
   await workbench.line('quorum = div(cluster_size, 2) + 1').waitFor();
 });
 
-step('a rule is explained on its page', async () => {
+step("the Explain link in the hover opens the rule's page", async () => {
   const explain = workbench.hover().getByText('Explain quorum-over-strict').first();
   await workbench.point(workbench.line('length(votes) > div(cluster_size, 2) + 1').locator('span').last(), explain);
   await explain.click();
@@ -152,7 +152,7 @@ step('a rule is explained on its page', async () => {
   await workbench.run('View: Close Editor');
 });
 
-step('a rule is searched by what it finds', async () => {
+step('Explain a Rule searches rule descriptions', async () => {
   await workbench.run('Netsplit: Explain a Rule');
   await workbench.page.locator('.quick-input-list .monaco-list-row').first().waitFor();
   await workbench.picture('rules');
@@ -182,7 +182,7 @@ step('saving applies all safe fixes', async () => {
   await written(votesFile, expected);
 });
 
-step('a snippet is inserted under the name of its file, and Tab goes through it', async () => {
+step('a snippet names its module after the file, and Tab moves through its tab stops', async () => {
   const { page } = workbench;
   await workbench.open('fence.ex');
   await page.keyboard.type('lease-fence');
@@ -210,7 +210,7 @@ step('ra-cluster mirrors the names that are typed into its tab stops', async () 
   await workbench.picture('snippet-ra-cluster');
   await page.keyboard.press('Enter');
   await workbench.line('defmodule Inventory.Raft do').waitFor();
-  // The application has its name already.
+  // Skip the tab stops for the module and the application, which are already filled in.
   await page.keyboard.press('Tab');
   await page.keyboard.press('Tab');
   await page.keyboard.type('orders');
@@ -219,7 +219,7 @@ step('ra-cluster mirrors the names that are typed into its tab stops', async () 
   await written(raftFile, expand(snippet('ra-cluster'), 'lib/inventory/raft.ex', { my_app: 'inventory', my_cluster: 'orders' }));
 });
 
-step('settings are offered where settings are', async () => {
+step('configuration snippets are offered in config files but not in lib', async () => {
   const { page } = workbench;
   await page.keyboard.press('Control+End');
   await page.keyboard.type('\nlibcluster-epmd');
@@ -235,7 +235,7 @@ step('settings are offered where settings are', async () => {
   await workbench.line('inventory: [').first().waitFor();
 });
 
-step('a snippet has the name from mix.exs where the path suggests another', async () => {
+step('a snippet takes the application name from mix.exs rather than from the path', async () => {
   const { page } = workbench;
   await workbench.open('probe.ex');
   await page.keyboard.type('quorum-health');
@@ -245,7 +245,7 @@ step('a snippet has the name from mix.exs where the path suggests another', asyn
   await workbench.line('Application.fetch_env!(:inventory, :cluster_nodes)').waitFor();
 });
 
-step('what works across nodes is marked within the colours of another extension', async () => {
+step("distributed calls get an extra scope on top of another extension's grammar", async () => {
   await workbench.open('quorum.ex');
   await workbench.line('[node() | Node.list()]').getByText('Node', { exact: true }).click();
   await workbench.run('Developer: Inspect Editor Tokens and Scopes');
@@ -256,7 +256,7 @@ step('what works across nodes is marked within the colours of another extension'
   await workbench.page.keyboard.press('Escape');
 });
 
-step('a server that ends again and again is given up with one message, whose button opens the log', async () => {
+step('after five crashes the server stays down, with one notification whose button opens the log', async () => {
   const rows = workbench.problems();
   for (let round = 1; round <= 5; round++) {
     await rows.first().waitFor();
@@ -274,7 +274,7 @@ step('a server that ends again and again is given up with one message, whose but
   await workbench.picture('log');
 });
 
-step('the command starts it again', async () => {
+step('Restart Server brings the server back after repeated crashes', async () => {
   await workbench.run('Netsplit: Troubleshoot');
   await workbench.pick('Restart Server');
   await workbench.run('Problems: Focus on Problems View');

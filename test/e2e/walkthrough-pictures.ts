@@ -10,7 +10,7 @@ import { type Workbench, workbenchOf } from './workbench';
 
 const themes = { light: 'Light Modern', dark: 'Dark Modern' };
 
-/** Nothing but the editor and the panel. */
+/** Hides everything except the editor and the panel. */
 const settings: Settings = {
   'breadcrumbs.enabled': false,
   'editor.occurrencesHighlight': 'off',
@@ -37,7 +37,7 @@ const pictureWidth = 800;
 
 const webview = (page: Page) => page.frameLocator('iframe.webview:visible').frameLocator('iframe#active-frame');
 
-/** With the keyboard: the tooltip of the row under the pointer would take a click. */
+/** Opens the wizard and picks with the keyboard, because a row's tooltip would intercept a click. */
 async function openWizard(page: Page, run: Workbench['run']): Promise<void> {
   await run('Netsplit: CAP Design Wizard');
   await page.mouse.move(0, 0);
@@ -46,7 +46,7 @@ async function openWizard(page: Page, run: Workbench['run']): Promise<void> {
   await webview(page).getByRole('heading', { level: 1, name: 'Raft' }).waitFor();
 }
 
-/** By the id of the step. Each scene begins where the one before it ended. */
+/** Sets up the screenshot of each walkthrough step, keyed by step id. Each scene continues from the previous one. */
 const scenes: Readonly<Record<string, (workbench: Workbench) => Promise<void>>> = {
   async findings({ open, point, underlined, hover, editor }) {
     await open('votes.ex');
@@ -105,7 +105,7 @@ export async function takePictures(vsix: string, target: string): Promise<void> 
   }
 }
 
-/** A real drill of `examples/election`, which needs Elixir. */
+/** Runs a drill of `examples/election` and returns its history as JSON. Needs Elixir. */
 function electionHistory(): string {
   const scratch = scratchFolder();
   const file = path.join(scratch, 'history.json');
@@ -177,7 +177,7 @@ async function inWindow(
   }
 }
 
-/** The window below its title bar, once two screenshots in a row are the same. */
+/** Takes screenshots of the window below its title bar until two in a row are identical. */
 async function stableScreenshot(page: Page): Promise<Buffer> {
   const { width, height } = page.viewportSize() ?? small;
   const top = (await page.locator('.part.titlebar').boundingBox())?.height ?? 0;
@@ -191,7 +191,7 @@ async function stableScreenshot(page: Page): Promise<Buffer> {
   throw new Error('The window keeps changing.');
 }
 
-/** Chromium scales and encodes it. */
+/** Scales a PNG to `pictureWidth` and encodes it as WebP, using Chromium. */
 async function toWebp(browser: Browser, png: Buffer): Promise<Buffer> {
   const page = await browser.newPage();
   try {

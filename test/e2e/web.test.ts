@@ -1,4 +1,4 @@
-/** The extension in a browser, without any server: what `web/` says, run in the worker in which VS Code keeps extensions there. */
+/** Runs the tests of `web/` in browser-only VS Code, whose extension host is a web worker. */
 import assert from 'node:assert/strict';
 import path from 'node:path';
 import test from 'node:test';
@@ -32,7 +32,7 @@ test('in a browser', async (t) => {
   });
   await ended;
 
-  // VS Code also ends well when the worker dies under the tests: only what they posted counts.
+  // VS Code exits normally even if the worker dies during the tests, so rely on the results they posted.
   assert.ok(posted !== undefined, `The tests did not run to their end:\n${said.join('\n')}`);
   await page.getByText('which a browser cannot start').first().waitFor({ state: 'attached' });
   const results = JSON.parse(posted) as readonly Result[];

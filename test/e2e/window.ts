@@ -1,6 +1,7 @@
 /**
- * The window that a test file works in: VS Code with the extension, and a copy of `examples/inventory`. A start of VS Code costs more than most
- * stories, so the stories of a file share one window. Each gets its own files, settings and language server.
+ * Manages the VS Code window of a test file, with the extension and a copy of `examples/inventory`. A story is a sequence of dependent UI
+ * tests. Starting VS Code takes longer than most stories, so those of one file share a window; each gets fresh files, settings and a new
+ * language server.
  */
 import { cpSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
@@ -14,16 +15,16 @@ import { installExtension, pageAddress, type Server, scratchFolder, startServer 
 import { type Workbench, workbenchOf } from './workbench';
 
 export interface StoryOptions {
-  /** A function is called after `prepare`. */
+  /** User settings. If this is a function, it is called after `prepare`. */
   readonly settings: Settings | (() => Settings);
   readonly viewport: ViewportSize;
-  /** The folder begins without the copy. */
+  /** Start with an empty folder instead of a copy of `examples/inventory`. */
   readonly empty?: true;
   /** Changes the folder before the first step. */
   prepare?(): void | Promise<void>;
 }
 
-/** A test that begins where the one before it ended. It leaves a picture of what was seen when it failed. */
+/** Defines a test that continues from the previous step. On failure it saves a screenshot. */
 export type Step = (name: string, run: () => Promise<void>) => void;
 
 const limit = 120_000;
@@ -32,7 +33,7 @@ const scratch = scratchFolder();
 export const folder = path.join(scratch, 'inventory');
 const profile = createProfile(scratch);
 
-/** There as soon as the first step begins. */
+/** Assigned when the first step starts. */
 export let workbench: Workbench;
 
 let server: Server | undefined;
@@ -51,13 +52,16 @@ export async function install(neighbour: (scratch: string) => string): Promise<v
   await installExtension(neighbour(scratch), profile);
 }
 
-/** Replaces `.vscode/settings.json`, which `prepare` has to create. The window shows the new title when VS Code has read the file. */
+/**
+ * Replaces `.vscode/settings.json`, which `prepare` must have created. Sets `title` as the window title, to detect when VS Code has read
+ * the file.
+ */
 export async function setFolderSettings(title: string, settings: Settings): Promise<void> {
   writeFileSync(path.join(folder, '.vscode/settings.json'), JSON.stringify({ 'window.title': title, ...settings }));
   await workbench.page.locator('.part.titlebar').getByText(title).waitFor();
 }
 
-/** Begins a story, whose steps are named `TITLE: NAME`. Only the first story of a file sees the extension start. */
+/** Starts a sequence of dependent tests named `TITLE: NAME`. Only the first story of a file can observe the extension's activation. */
 export function story(title: string, options: StoryOptions): Step {
   let begun: Promise<void> | undefined;
   let stuck: string | undefined;
@@ -77,7 +81,7 @@ export function story(title: string, options: StoryOptions): Step {
     });
 }
 
-/** The folder itself stays, because VS Code watches it. */
+/** Replaces the folder's content and the user settings. The folder itself is kept, because VS Code watches it. */
 async function fill({ settings, empty, prepare }: StoryOptions): Promise<void> {
   mkdirSync(folder, { recursive: true });
   for (const name of readdirSync(folder)) rmSync(path.join(folder, name), { recursive: true });
@@ -86,7 +90,7 @@ async function fill({ settings, empty, prepare }: StoryOptions): Promise<void> {
   writeSettings(profile, typeof settings === 'function' ? settings() : settings);
 }
 
-/** Puts the window back as it opened. The palette comes last, to show that the rest is done. */
+/** Resets the window to its initial layout. It opens the palette last, as a signal that the other commands have finished. */
 const tidyUp = {
   key: 'ctrl+alt+f12',
   command: 'runCommands',
@@ -125,7 +129,7 @@ async function reuse(options: StoryOptions): Promise<void> {
   const { page } = workbench;
   const palette = page.locator('.quick-input-widget:visible');
   const discard = page.locator('.monaco-dialog-box').getByRole('button', { name: "Don't Save" });
-  // A page that is still loading takes no keys.
+  // Focus the status bar first: a webview that is still loading swallows key presses.
   await page.locator('.part.statusbar').focus();
   await page.keyboard.press('Control+Alt+F12');
   await palette.or(discard).waitFor();
@@ -140,7 +144,7 @@ async function reuse(options: StoryOptions): Promise<void> {
 
 let markers = 0;
 
-/** The search for files answers from its old list until it has a new one. */
+/** Waits until Quick Open lists a new marker file, because it serves a stale file list until it has rescanned. */
 async function refreshFileSearch(): Promise<void> {
   const { page } = workbench;
   const marker = `marker-${++markers}`;
@@ -157,7 +161,7 @@ async function refreshFileSearch(): Promise<void> {
   rmSync(path.join(folder, marker));
 }
 
-/** VS Code reports changed files at some later time. A new server reads them from the disk. */
+/** Restarts the language server so that it reads the new files from disk, because VS Code's file events arrive late. */
 async function restartServer(): Promise<void> {
   const old = serverProcesses(process.pid);
   await workbench.run('Netsplit: Troubleshoot');

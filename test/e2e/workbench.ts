@@ -1,52 +1,52 @@
-/** VS Code's window as a person uses it: keys, the mouse, and what is seen. */
+/** A page object that drives VS Code's window with the keyboard and the mouse. */
 import type { Locator, Page } from 'playwright-core';
 import { keepPicture } from './host/browser';
 
 /** A workbench in which a folder is open. */
 export interface Workbench {
   readonly page: Page;
-  /** The editor that is seen. */
+  /** The active text editor. */
   readonly editor: Locator;
-  /** Opens a file of the folder by its name, and waits until keys go to it. */
+  /** Opens a workspace file by name, and waits until its editor has the focus. */
   open(name: string): Promise<void>;
   /** Runs a command by its title. */
   run(title: string): Promise<void>;
-  /** Answers the question that a command asks, with one of its choices. */
+  /** Selects an entry of the open quick pick. */
   pick(choice: string): Promise<void>;
   /** A line of the editor with this text. */
   line(text: string): Locator;
-  /** The first underline of this severity in a line. */
+  /** The first squiggle of this severity in the active editor. */
   underlined(severity: 'error' | 'warning' | 'info'): Locator;
-  /** What the pointer rests on is explained here. */
+  /** The visible hover widget. */
   hover(): Locator;
-  /** Rests the pointer on something until all of this is seen: moved away and back where VS Code leaves a part of its hover empty. */
+  /** Hovers over `at` until all of `seen` are visible. Retries, because VS Code sometimes leaves part of a hover empty. */
   point(at: Locator, ...seen: readonly Locator[]): Promise<void>;
   /** Rows of the Problems panel. */
   problems(): Locator;
-  /** The language status in the status bar; the pointer on it opens its rows. */
+  /** The language status item in the status bar. Hovering over it shows `statusRows`. */
   readonly status: Locator;
   /** Rows of the language status. */
   statusRows(): Locator;
-  /** Messages that lie over the window. */
+  /** The visible notification toasts. */
   messages(): Locator;
   /** The light bulb at the caret. */
   bulb(): Locator;
-  /** What is offered to complete the text before the caret, once that has been asked for. */
+  /** The open completion list. */
   completions(): Locator;
-  /** Takes a code action from the list that is open. */
+  /** Picks a code action from the open menu. */
   choose(title: string): Promise<void>;
-  /** Takes a code action at the caret with the keyboard: asked for again where VS Code drops the request on a busy machine. */
+  /** Opens the quick fix menu at the caret and picks an action. Retries, because VS Code drops the request on a busy machine. */
   quickFix(title: string): Promise<void>;
   /** A tab stop in the editor that has the focus. */
   tabStop(): Locator;
   /** The panel of the refactor preview. */
   readonly preview: Locator;
   endPreview(button: 'Apply' | 'Discard'): Promise<void>;
-  /** Keeps what is seen as a picture. */
+  /** Saves a screenshot in `out/screenshots`. */
   picture(name: string): Promise<void>;
 }
 
-/** Asks VS Code up to four times. It often drops the first request, so that timeout is short. */
+/** Calls `ask` up to four times, with growing timeouts. The first is short because VS Code often drops the first request. */
 async function insist(ask: (timeout: number) => Promise<void>, reset: () => Promise<void>): Promise<void> {
   for (let times = 1; ; times++) {
     try {
@@ -63,19 +63,19 @@ export function workbenchOf(page: Page): Workbench {
   const input = page.locator('.quick-input-widget:visible input').first();
   const rows = page.locator('.quick-input-list .monaco-list-row');
 
-  /** Lines are made of spans in which spaces are non-breaking. */
+  /** Matches spaces with `\s`, because the editor renders them as non-breaking. */
   const line = (text: string) => editor.locator('.view-line').filter({ hasText: new RegExp(escaped(text).replaceAll(' ', '\\s')) });
 
   async function take(query: string, row: string): Promise<void> {
     await input.fill(query);
     await rows.filter({ hasText: row }).first().click();
-    // The next list opens under the pointer, and the tooltip of a row would take the click.
+    // Move the pointer away: the next list opens under it, and a row's tooltip would intercept the click.
     await page.mouse.move(0, 0);
   }
 
   const dismiss = () => page.keyboard.press('Escape');
 
-  // A page that is still loading takes no keys.
+  // Retries with the status bar focused, because a webview that is still loading swallows key presses.
   const palette = () =>
     insist(
       async (timeout) => {

@@ -1,14 +1,16 @@
-/** Elixir, started so that it costs little. */
+/** Runs Elixir in tests, with flags that reduce its CPU use. */
 import assert from 'node:assert/strict';
 import { spawn, spawnSync } from 'node:child_process';
 import path from 'node:path';
 import { outcomeOf } from '../cli/netsplit';
 import { raFolder } from '../support/ra';
 
-/** Idle schedulers sleep. By default they spin, on the cores that other nodes and tests need. */
+/** Turns off the busy-waiting of idle schedulers, which takes CPU from other nodes and tests. */
 export const noSpinning = '+sbwt none +sbwtdcpu none +sbwtdio none';
 
-/** Nodes that a test starts inherit it. The compiler leaves out optimisations, which come after all of its errors and warnings. */
+/**
+ * Environment for Elixir and the nodes it starts. Skips compiler optimisation passes, which run after all errors and warnings are reported.
+ */
 export const beamEnv: NodeJS.ProcessEnv = {
   ...process.env,
   ERL_AFLAGS: noSpinning,

@@ -1,4 +1,4 @@
-/** Generated code: compiled without a warning, and on real Erlang nodes, which are connected, cut and killed. */
+/** Tests that generated code compiles without warnings, and works on real nodes that are partitioned and killed. */
 import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
@@ -19,7 +19,10 @@ after(() => rmSync(folder, { recursive: true, force: true }));
 const here = (file: string) => path.resolve('test/elixir', file);
 const templates = path.resolve('design/code');
 
-/** Each recipe in a folder of its own, named after its option and kind: `MyApp.RaInventory`. What only snippets offer is named after its file. */
+/**
+ * Writes all generated code and returns its paths. Each recipe gets its own folder and is named after its option and kind, e.g.
+ * `MyApp.RaInventory`. Templates that only snippets use are named after their file.
+ */
 function written(): readonly string[] {
   const recipeFiles = (Object.keys(recipes) as OptionId[]).flatMap((option) =>
     Object.keys(recipes[option]).flatMap((kind) =>
@@ -84,14 +87,13 @@ test('generated code is formatted under short and long names', () => {
   elixir(folder, here('code/formatted.exs'), target, templates);
 });
 
-// Much of their time is spent waiting for elections and timeouts.
-describe('generated code at work', { concurrency: 2 }, () => {
-  test('the code for :ra keeps its promises when nodes are cut, killed, and lose their disk', withRa, () =>
+// These run concurrently because they mostly wait for elections and timeouts.
+describe('generated code at runtime', { concurrency: 2 }, () => {
+  test('the code for :ra keeps its guarantees through partitions, kills and disk loss', withRa, () =>
     passes(6, path.join(folder, 'ra-inventory/test/my_app/ra_inventory_partition_test.exs'), here('code/nodes_test.exs')),
   );
 
-  test('the code that needs no library keeps its promises when nodes are cut, killed and started again', () =>
-    passes(12, here('code/otp_test.exs')));
+  test('the plain OTP code keeps its guarantees through partitions, kills and restarts', () => passes(12, here('code/otp_test.exs')));
 
   test('the code copes with nil, ids of any type, callbacks that raise and missing set-up', () => passes(21, here('code/inputs_test.exs')));
 

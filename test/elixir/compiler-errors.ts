@@ -1,18 +1,20 @@
-/** What the real compiler says after an edit of an example that it did not say before. */
+/** Finds the Elixir compiler errors and warnings that an edit introduces into an example. */
 import { readFileSync } from 'node:fs';
 import type { Oracle } from './oracle';
 
-/** Queries are macros, so code with one is compiled with their stub. */
+/** A stub of `Ecto.Query`, needed to compile examples with queries because those are macros. */
 const ectoQuery = /^defmodule Ecto\.Query do$.*?^end$/ms.exec(readFileSync('test/elixir/code/stubs/ecto.ex', 'utf8'))?.[0];
 
-/** Errors and warnings that the edit brings. Calls into modules that are not here cannot be checked, and are left out. */
+/** Returns the errors and warnings that `after` has and `before` does not. Ignores calls to modules that are not installed. */
 export async function newCompilerErrors(oracle: Oracle, before: string, after: string): Promise<readonly string[]> {
   if (before === after) return [];
   const known = new Set(await messagesOf(oracle, before));
   return (await messagesOf(oracle, after)).filter((message) => !known.has(message) && !/module \S+ is not available/.test(message));
 }
 
-/** Compiles without the libraries that are not here: their directives go, and their structs become maps. */
+/**
+ * Compiles an example and returns the messages. For missing libraries, removes `use`, `import` and `require`, and turns structs into maps.
+ */
 async function messagesOf(oracle: Oracle, example: string): Promise<readonly string[]> {
   let source = (example.includes('Ecto.Query') ? `${ectoQuery}\n` : '') + asModule(example);
   for (;;) {
@@ -28,13 +30,16 @@ async function messagesOf(oracle: Oracle, example: string): Promise<readonly str
   }
 }
 
-/** Nothing of an example is run: functions go into a module, and a script into a function. */
+/** Wraps bare functions in a module and a script in a function, so that compiling does not run the example. */
 function asModule(example: string): string {
   if (/^defmodule /m.test(example)) return example;
   return /^defp? /m.test(example) ? `defmodule Example do\n${example}\nend` : `defmodule Example do\ndef run do\n${example}\nend\nend`;
 }
 
-/** Of several undefined functions one is an error and the others are warnings, in other words. */
+/**
+ * Strips the location from a message. Also normalizes "undefined function", which the compiler words differently as an error and as a
+ * warning.
+ */
 function withoutPlace(message: string): string {
   const [first = ''] = message.replace(/(?:\*\* \(\w+\) )?\S*\.ex:\d*(?::\d+)?:? /g, '').split('\n');
   return /undefined function \S+/.exec(first)?.[0] ?? first.replace(/line \d+|\.ex:\d+/g, '');

@@ -1,4 +1,4 @@
-/** `netsplit doctor` on what real nodes log when they fail. */
+/** Tests `netsplit doctor` on the logs of real nodes that fail. */
 import assert from 'node:assert/strict';
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
@@ -57,7 +57,7 @@ interface NodeOptions {
   readonly epmdPort?: number;
 }
 
-/** Runs the code, and exits once the log is written. */
+/** Starts a node that runs `options.code`, flushes the log and exits. */
 function node(t: TestContext, name: string, options: NodeOptions = {}): Running {
   const { code = ':ok', erl = '', short = false } = options;
   const flags = `+S 1 -start_epmd false -kernel inet_dist_use_interface {127,0,0,1} ${erl}`;
@@ -85,10 +85,10 @@ async function assertCause(log: string, id: string): Promise<void> {
   assert.doesNotMatch(stdout, /QZQZ/);
 }
 
-/** `Logger.flush/0` waits only for what has been logged, and other processes log these. */
+/** Keeps a node alive for messages that other processes log later, which `Logger.flush/0` does not wait for. */
 const stay = 'IO.read(:line)';
 
-test('another cookie, a taken name and a taken port', async (t) => {
+test('doctor recognises a cookie mismatch, a name in use and a port in use', async (t) => {
   const port = await freePort();
   const erl = `-kernel inet_dist_listen_min ${port} inet_dist_listen_max ${port}`;
   const first = await server(t, 'first@127.0.0.1', { erl });
@@ -98,33 +98,33 @@ test('another cookie, a taken name and a taken port', async (t) => {
   await assertCause(await node(t, 'second@127.0.0.1', { erl }).until(), 'distribution-port-in-use');
 });
 
-test('short against long names', async (t) => {
+test('doctor recognises mixed short and long node names', async (t) => {
   const short = node(t, 'short@localhost', { short: true, code: `Node.connect(:"long@127.0.0.1"); ${stay}` });
   await assertCause(await short.until(/is illegal/), 'short-name-dials-long');
   const long = node(t, 'long@127.0.0.1', { code: `Node.connect(:short@localhost); ${stay}` });
   await assertCause(await long.until(/is illegal/), 'long-name-dials-short');
 });
 
-test('a node that dials itself under another name', async (t) => {
+test('doctor recognises a node that connects to itself under another name', async (t) => {
   const itself = node(t, 'self@host.invalid', { code: `Node.connect(:"self@127.0.0.1"); ${stay}` });
   await assertCause(await itself.until(/connection id for node .*\n/), 'host-part-differs');
 });
 
-test('invalid names, and no epmd', async (t) => {
+test('doctor recognises invalid node names and a missing epmd', async (t) => {
   await assertCause(await node(t, '@127.0.0.1').until(), 'name-variable-empty');
   await assertCause(await node(t, 'shop/v1.2@127.0.0.1').until(), 'name-has-invalid-character');
   await assertCause(await node(t, 'dots@127.0.0.1', { short: true }).until(), 'short-name-with-dots');
   await assertCause(await node(t, 'alone@127.0.0.1', { epmdPort: await freePort() }).until(), 'epmd-not-running');
 });
 
-test('a name that two nodes registered before they met', async (t) => {
+test('doctor recognises a :global name that two nodes registered before connecting', async (t) => {
   const register = ':yes = :global.register_name(Shop.Leader, spawn(fn -> Process.sleep(:infinity) end))';
   const left = await server(t, 'left@127.0.0.1', { code: register });
   const right = node(t, 'right@127.0.0.1', { code: `${register}; Node.connect(:"left@127.0.0.1"); ${stay}` });
   await assertCause(await Promise.race([left, right].map(({ until }) => until(/Name conflict.*\n/))), 'registered-before-connecting');
 });
 
-test('pids, names and code of another node, in the words of Elixir and as Erlang terms', async (t) => {
+test('doctor recognises errors about remote pids, names and code, in Elixir and Erlang format', async (t) => {
   await server(t, 'owner@127.0.0.1');
   const failures = {
     'remote-pid-used-locally': 'Process.alive?(pid)',
@@ -154,7 +154,7 @@ test('pids, names and code of another node, in the words of Elixir and as Erlang
     assert.equal(diagnoseText(logs[index] ?? '').causes[0]?.id, id, logs[index]);
 });
 
-test('a frozen peer', async (t) => {
+test('doctor recognises a frozen peer', async (t) => {
   const erl = '-kernel net_ticktime 2';
   const peer = await server(t, 'frozen@127.0.0.1', { erl });
   const watcher = await server(t, 'watcher@127.0.0.1', { erl, code: 'true = Node.connect(:"frozen@127.0.0.1")' });
@@ -162,7 +162,7 @@ test('a frozen peer', async (t) => {
   await assertCause(await watcher.until(/timedout/), 'peer-frozen');
 });
 
-test('Mnesia: a schema in memory, two creators and a renamed node', async (t) => {
+test('Mnesia: doctor recognises an in-memory schema, separately created tables and a renamed node', async (t) => {
   const start = (directory: string) => `Application.put_env(:mnesia, :dir, ~c"${directory}"); :mnesia.start()`;
   const onDisk = ':mnesia.change_table_copy_type(:schema, node(), :disc_copies)';
   const create = ':mnesia.create_table(:carts, disc_copies: [node()])';
@@ -175,7 +175,7 @@ test('Mnesia: a schema in memory, two creators and a renamed node', async (t) =>
   await assertCause(await renamed.until(), 'mnesia-directory-of-other-node');
 });
 
-test('Mnesia after a partition', async (t) => {
+test('doctor recognises Mnesia diverging after a partition', async (t) => {
   const erl = '-kernel dist_auto_connect never';
   await server(t, 'east@127.0.0.1', { erl, code: ':mnesia.start()' });
   const code = `
@@ -192,7 +192,7 @@ test('Mnesia after a partition', async (t) => {
   await assertCause(await node(t, 'west@127.0.0.1', { erl, code }).until(/inconsistent_database.*\n/), 'mnesia-diverged');
 });
 
-test('a healthy pair has no cause, and the commands that confirm a cause run', async (t) => {
+test('doctor finds nothing on two healthy nodes, and its confirmation commands run', async (t) => {
   const peer = await server(t, 'peer@127.0.0.1');
   const symptoms = /^(?:nodes-do-not-connect|cluster-drops-nodes|global-name-conflict|function-is-invalid|mnesia-does-not-start)$/;
   const commands = [...hypotheses.values()]

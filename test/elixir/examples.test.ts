@@ -13,8 +13,8 @@ const oracle = await startOracle();
 after(() => oracle.stop());
 
 for (const application of [...applications, ...others]) {
-  test(`${application} is Elixir, formatted as mix format does`, async () => {
-    // A drill file has no parentheses, as the project's own .formatter.exs allows.
+  test(`${application} parses and is formatted as by mix format`, async () => {
+    // Skip drill files: they omit parentheses, which only the project's own .formatter.exs allows.
     const files = elixirFiles(application).filter((file) => !file.endsWith('.drill.exs'));
     assert.ok(files.length > 3, `only ${files.length} files in ${application}`);
     for (const file of files) {

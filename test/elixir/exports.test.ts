@@ -11,7 +11,7 @@ for module <- [:erpc, :global, :mnesia, :net_kernel, :pg, :rpc], {name, arity} <
   IO.puts("#{inspect(module)} #{name} #{arity}")
 end`;
 
-test('every function that this Erlang/OTP has is known; npm run library-exports adds those of a newer one', () => {
+test('the distribution functions of the installed OTP are all known (update with npm run library-exports)', () => {
   const { stdout, status, stderr } = spawnSync('elixir', ['-e', program], { encoding: 'utf8' });
   assert.equal(status, 0, stderr);
   const functions = stdout

@@ -5,10 +5,10 @@ import type { FileFacts } from '../../core/elixir/facts';
 import { type Definition, startOracle } from './oracle';
 import { elixirFiles, readSource } from './sources';
 
-/** Files of the corpus that are compared, spread evenly over it. */
+/** The approximate number of corpus files to compare, sampled evenly. */
 const sampleSize = 500;
 
-/** A folder of Elixir projects to compare on beside our own. */
+/** An optional folder of Elixir projects to compare in addition to this repository's files. */
 const corpus = process.env.NETSPLIT_CORPUS;
 
 const oracle = await startOracle();
@@ -16,13 +16,13 @@ const extract = await createExtractor();
 after(() => oracle.stop());
 
 for (const folder of ['examples', 'test/elixir']) {
-  test(`Elixir and the facts see the same modules and functions in ${folder}`, async () => {
+  test(`the facts match the modules and functions that Elixir parses in ${folder}`, async () => {
     assert.deepEqual(await disagreements(folder, elixirFiles(folder)), []);
   });
 }
 
 if (corpus !== undefined) {
-  test('Elixir and the facts see the same modules and functions in the corpus', async () => {
+  test('the facts match the modules and functions that Elixir parses in the corpus', async () => {
     const files = elixirFiles(corpus);
     const step = Math.max(1, Math.floor(files.length / sampleSize));
     const sample = files.filter((_, index) => index % step === 0);
@@ -31,7 +31,7 @@ if (corpus !== undefined) {
   });
 }
 
-test('The oracle names what is nested, aliased, quoted and generated as Elixir does', async () => {
+test('the Elixir oracle resolves the names of nested, aliased, quoted and generated definitions', async () => {
   const definitions = await oracle.quotedModules(`
     alias App.Web
 
@@ -74,7 +74,7 @@ test('The oracle names what is nested, aliased, quoted and generated as Elixir d
   ]);
 });
 
-/** One text per file that the two see differently, or that only Elixir can read. */
+/** Returns a description of each file whose facts differ from Elixir's parse, or that only Elixir can parse. */
 async function disagreements(folder: string, files: readonly string[]): Promise<readonly string[]> {
   const found: string[] = [];
   for (const file of files) {
@@ -97,7 +97,7 @@ async function disagreements(folder: string, files: readonly string[]): Promise<
   return found;
 }
 
-/** Names of modules, and of functions with their arities, each with the kinds of its clauses: a function may have some of `def` and some delegated. */
+/** Maps each module and function (with its arities) to the kinds of its clauses. One function may mix `def` and `defdelegate`. */
 function viewOf(definitions: readonly Definition[]): ReadonlyMap<string, readonly string[]> {
   const minArities = new Map<string, number>();
   const kinds = new Map<string, string[]>();
@@ -111,7 +111,7 @@ function viewOf(definitions: readonly Definition[]): ReadonlyMap<string, readonl
   return new Map([...kinds].map(([name, all]) => [minArities.has(name) ? `${name}, at least ${minArities.get(name)}` : name, all]));
 }
 
-/** Without the functions whose name is computed. */
+/** Lists the modules and functions in the facts, except functions named by `unquote`. */
 function definitionsIn(facts: FileFacts): readonly Definition[] {
   return facts.modules.flatMap(({ name: module, functions }) => [
     { module },

@@ -1,6 +1,7 @@
 /**
- * Boots faulty projects as real releases on loopback, then the same after the change that the finding asks for. `dns_cluster` and libcluster are not installed, so a second
- * instance of the release connects to the name that the model says they dial, with the loopback address as the answer of DNS.
+ * Boots misconfigured projects as real releases on loopback, before and after the change that the finding advises. `dns_cluster` and
+ * libcluster are not installed, so a second instance of the release stands in for them: it connects to the name that the formation model
+ * predicts, with the loopback address in place of a DNS result.
  */
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
@@ -72,7 +73,7 @@ function outputOf(t: TestContext, command: string, args: readonly string[], env:
 
 const releases = new Map<string, string>();
 
-/** Builds the project, and returns the folder of its release. Several remedies lead to the same project. */
+/** Builds the project and returns its release folder. Cached, because several cases share one corrected project. */
 function releaseOf(files: Files): string {
   const key = JSON.stringify(files);
   const built = releases.get(key);
@@ -82,7 +83,7 @@ function releaseOf(files: Files): string {
   for (const [name, text] of Object.entries(files)) {
     const file = path.join(source, name);
     mkdirSync(path.dirname(file), { recursive: true });
-    // Mix compiles again what is written again.
+    // Skip unchanged files, because Mix recompiles a file that is rewritten.
     if (!existsSync(file) || readFileSync(file, 'utf8') !== text) writeFileSync(file, text);
   }
   const release = mkdtempSync(path.join(root, 'release-'));
@@ -91,7 +92,7 @@ function releaseOf(files: Files): string {
   return release;
 }
 
-/** What the release prints when it does not boot, else what a second node prints that connects to it. */
+/** Boots the release and connects a second node to it. Returns the second node's output, or the first's if it fails to boot. */
 async function meeting(t: TestContext, files: Files, address: string): Promise<string> {
   const release = releaseOf(files);
   const [deployment] = formationIn(files).deployments;
@@ -104,7 +105,7 @@ async function meeting(t: TestContext, files: Files, address: string): Promise<s
     RELEASE_NAME: name,
     // Loads only the modules that run.
     RELEASE_MODE: 'interactive',
-    // Each container has a home of its own, where the VM may keep a cookie.
+    // A separate home per node, as in containers, so that the nodes do not share a cookie file.
     HOME: mkdtempSync(path.join(root, 'home-')),
     XDG_CONFIG_HOME: '',
     POD_IP: address,
@@ -151,7 +152,7 @@ const corrected = {
 };
 
 for (const [id, given, address, failure] of cases) {
-  test(`${id}${'rel/vm.args.eex' in given ? ' in vm.args' : ''}: the release does not connect, and does after the remedy`, {
+  test(`${id}${'rel/vm.args.eex' in given ? ' in vm.args' : ''}: the release connects only after the advised change`, {
     timeout: 240_000,
   }, async (t) => {
     const faulty = { ...project, ...given };

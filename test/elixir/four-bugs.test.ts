@@ -1,4 +1,4 @@
-/** The four classic bugs on real nodes: each shows before its quick fix, and not after it. */
+/** Runs the four classic bugs on real nodes: each reproduces before its quick fix, and not after it. */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -18,7 +18,7 @@ before(() => {
   run('elixirc', ['--warnings-as-errors', ...files], support);
 });
 
-/** A copy of the application, in which a file is fixed by the edits that `check --format json` gives. */
+/** Copies the fixture application, and returns helpers to run one module's scenario and to apply its edits from `check --format json`. */
 function application(t: TestContext, name: string) {
   const cwd = directory(t, { 'ebin/.keep': '' });
   cpSync('test/fixtures/four-bugs', cwd, { recursive: true });
@@ -27,10 +27,10 @@ function application(t: TestContext, name: string) {
   const findings = async () => JSON.parse((await netsplit(['check', '--format', 'json', file], { cwd })).stdout).findings;
 
   return {
-    /** The file must be formatted, and compile without a warning. */
+    /** Runs the scenario and returns its output. Fails unless the file is formatted and compiles without warnings. */
     scenario: (...args: string[]) =>
       run('elixir', ['-pa', support, '-pa', 'ebin', '-e', 'Scenarios.main(System.argv())', '--', file, name, ...args], cwd).trim(),
-    /** Applies an entry of the light bulb to the original text. */
+    /** Applies the fix or suggestion at index `entry` to the original text, and asserts that only the `remaining` rules report. */
     async fix(entry = 0, remaining: readonly string[] = []) {
       writeFileSync(path.join(cwd, file), original);
       const [{ severity, fix, suggestions = [] }] = await findings();
@@ -50,7 +50,7 @@ function application(t: TestContext, name: string) {
   };
 }
 
-test('an election in a 3 | 2 split leaves one leader', async (t) => {
+test('after its edit, an election in a 3 | 2 split has one leader', async (t) => {
   const { scenario, fix } = application(t, 'election');
   assert.equal(scenario(), '["n1", "n4"]');
   // The role is kept in another module, so the edit cannot write the step-down.
@@ -58,14 +58,14 @@ test('an election in a 3 | 2 split leaves one leader', async (t) => {
   assert.equal(scenario(), '["n1"]');
 });
 
-// test/proofs/ci/cut has this module in a 3 | 2 split.
+// The proof in test/proofs/ci/cut runs this module in a 3 | 2 split.
 test('the edit for a takeover on :nodedown is formatted and compiles', async (t) => {
   const { scenario, fix } = application(t, 'standby');
   await fix();
   assert.equal(scenario(), 'true');
 });
 
-test('a quorum refuses both sides of a 2 | 2 split', async (t) => {
+test('after its edit, a quorum refuses both sides of a 2 | 2 split', async (t) => {
   const { scenario, fix } = application(t, 'quorum');
   const all = '["n1", "n2", "n3", "n4"]';
   assert.equal(scenario(), `[whole: ${all}, split: ${all}]`);
@@ -73,7 +73,7 @@ test('a quorum refuses both sides of a 2 | 2 split', async (t) => {
   assert.equal(scenario(), `[whole: ${all}, split: []]`);
 });
 
-test('a lease ignores a stepped clock', async (t) => {
+test('after its edit, a lease is unaffected by a wall clock jump', async (t) => {
   const library = execFileSync('faketime', ['-m', '-f', '+0', 'printenv', 'LD_PRELOAD'], { encoding: 'utf8' }).trim();
   const { scenario, fix } = application(t, 'lease');
   assert.equal(scenario(library), '[fresh: false, expired: true]');

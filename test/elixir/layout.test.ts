@@ -1,4 +1,4 @@
-/** Layout beside the real formatter. */
+/** Compares the layout of edited code with the output of `mix format`. */
 import assert from 'node:assert/strict';
 import test, { after } from 'node:test';
 import { defaultWidth, loadLayout } from '../../core/elixir/layout/layout';
@@ -9,7 +9,7 @@ const oracle = await startOracle();
 const layout = await loadLayout();
 after(() => oracle.stop());
 
-/** `…` stands for a name of every length from one that fits to one that needs a line of its own. */
+/** `…` is replaced with names of 30 to 64 characters, from one that fits the line to one that needs its own. */
 const longLines = [
   'Store.put(account, key, …)',
   'Store.put(account, key, ttl: 5_000, owner: …)',
@@ -62,7 +62,7 @@ for (const line of longLines) {
 
 for (const block of blocks) test(`blocks are laid out as mix format does: ${JSON.stringify(block)}`, () => assertLaidOut(block));
 
-test('lines that no edit touched, and the lines of a string, stay as they are', () => {
+test('layout leaves unedited lines and multi-line strings unchanged', () => {
   const text = dedent(`
     def a, do: ${'long(1) + '.repeat(12)}1
 

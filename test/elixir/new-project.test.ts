@@ -1,4 +1,4 @@
-/** Generated code in projects from `mix new`: with its edits they compile without a warning, are formatted, boot and pass their tests. */
+/** Adds generated code to fresh `mix new` projects, which must then be formatted, compile without warnings, boot and pass their tests. */
 import assert from 'node:assert/strict';
 import path from 'node:path';
 import test, { type TestContext } from 'node:test';
@@ -18,7 +18,7 @@ function newProject(t: TestContext, ...flags: readonly string[]): string {
   return path.join(parent, 'shop');
 }
 
-/** Writes each recipe whose packages are these, named after its option and kind. Returns how many. */
+/** Generates every recipe that depends on exactly `packages`, named after its option and kind. Returns their number. */
 async function addRecipes(cwd: string, packages: readonly string[], except = ''): Promise<number> {
   let added = 0;
   for (const option of Object.keys(recipes) as OptionId[])
@@ -42,7 +42,7 @@ test('every recipe without a package runs in a project that had no application m
   mix(cwd, 'format', '--check-formatted', 'mix.exs', 'config/*.exs', 'lib/shop/application.ex');
   mix(cwd, 'compile', '--warnings-as-errors');
   write(cwd, usage('assert {:ok, 1} = Shop.MnesiaOther.update(:a, &((&1 || 0) + 1))\nassert Process.whereis(Shop.GossipOther)'));
-  // Twice: a run leaves nothing behind for the next.
+  // Run twice, to check that the first run leaves no state behind.
   for (const _run of [1, 2]) assert.match(mix(cwd, 'test'), /0 failures|passed/);
   assert.match(mix(cwd, 'run', '-e', 'IO.inspect(Shop.MnesiaOther.get(:a))'), /\{:ok, nil\}/);
 });
@@ -73,7 +73,7 @@ test('every recipe on :ra is usable on one unnamed node, and keeps its data in d
   mix(cwd, 'run', '-e', '{:ok, 1} = Shop.RaOther.put(2, :other, 0, :blue); {:ok, {1, :red}} = Shop.RaOther.fetch(:key)');
 });
 
-test('the five-node inventory goes from the command line to a passing five-node test', withRa, async (t) => {
+test('decide --code --apply generates an inventory whose five-node partition test passes', withRa, async (t) => {
   const cwd = newProject(t, '--sup');
   write(cwd, { 'answers.yaml': 'kind: inventory\nname: seats\nnodes: 5\n' });
   const { status, stderr } = await netsplit(['decide', '--answers', 'answers.yaml', '--option', 'ra', '--code', '.', '--apply'], { cwd });

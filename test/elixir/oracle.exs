@@ -1,9 +1,9 @@
-# Elixir's own word on Elixir source, for the tests beside this file. One request a line on stdin, one answer a line on stdout:
+# Parses, formats and compiles source for the tests. Reads one request per line on stdin, and answers in one line on stdout:
 #
 #     request   ID COMMAND ARGUMENT…          answer   ID FIELD…
 #
 # Separated by spaces; arguments and fields are in base64, so they may be empty and hold anything. The first field is `ok` or `error`.
-# It ends with its input.
+# The process exits when stdin closes.
 defmodule Oracle do
   @definitions [:def, :defp, :defmacro, :defmacrop, :defdelegate, :defguard, :defguardp]
 
@@ -84,7 +84,7 @@ defmodule Oracle do
   defp message({file, {line, _column}, text}), do: message({file, line, text})
   defp message({file, line, text}), do: "#{file}:#{line}: #{text}"
 
-  # What is defined in code: modules under their full names, functions in the module around them. Quoted code defines nothing yet.
+  # Collects modules by full name, and functions with their enclosing module. Skips quoted code.
   defp walk({:quote, _, _}, scope, found), do: {scope, found}
 
   defp walk({:alias, _, [target | options]}, scope, found) do

@@ -1,10 +1,10 @@
-/** A running Elixir that answers questions about source: `oracle.exs`, started once for a test file. */
+/** A client for `oracle.exs`, a long-running Elixir process that parses, formats and compiles source. Started once per test file. */
 import { spawn } from 'node:child_process';
 import path from 'node:path';
 import { createInterface } from 'node:readline';
 import { beamEnv } from './beam';
 
-/** Where Elixir stopped understanding; line and column count from 1. */
+/** A syntax error from Elixir's parser. Line and column are 1-based. */
 export interface SyntaxFault {
   readonly line: number;
   readonly column: number;
@@ -21,11 +21,11 @@ export interface Oracle {
   /** Elixir's version, and the major version of Erlang/OTP. */
   readonly version: string;
   readonly otp: string;
-  /** `undefined` when Elixir's parser takes the source. */
+  /** Returns the syntax error, or undefined if the source parses. */
   parse(source: string): Promise<SyntaxFault | undefined>;
   /** The source as `mix format` writes it, with a final line end. Rejects for source that does not parse. */
   format(source: string): Promise<string>;
-  /** What the source defines, each once, in the order of the text. Rejects for source that does not parse. */
+  /** Returns the modules and functions that the source defines, in source order, without duplicates. Rejects if it does not parse. */
   quotedModules(source: string): Promise<readonly Definition[]>;
   /** Compiles the files together, in memory. */
   compile(files: readonly string[]): Promise<{ readonly ok: boolean; readonly messages: readonly string[] }>;
@@ -68,7 +68,7 @@ export async function startOracle(): Promise<Oracle> {
     return (await answer).map((field) => Buffer.from(field, 'base64').toString());
   };
 
-  /** The answer about a source depends on nothing else, so each is asked for once. */
+  /** Caches responses, which depend only on the command and the source. */
   const answers = new Map<string, Promise<string[]>>();
   const ask = (command: string, source: string): Promise<string[]> => {
     const key = `${command} ${source}`;

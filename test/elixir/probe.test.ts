@@ -1,4 +1,7 @@
-/** `bin/shop rpc "$(netsplit doctor --probe)" | netsplit doctor -` on three nodes of a real release. Each test leaves them to the next. */
+/**
+ * Tests `bin/shop rpc "$(netsplit doctor --probe)" | netsplit doctor -` on three nodes of a real release. The tests share the nodes and run
+ * in order.
+ */
 import assert from 'node:assert/strict';
 import type { ChildProcess } from 'node:child_process';
 import { tmpdir } from 'node:os';
@@ -26,7 +29,7 @@ async function diagnose(output: string): Promise<Diagnosis & { readonly ids: rea
   return { ...diagnosis, ids: diagnosis.causes.filter(({ likelihood }) => likelihood !== 'possible').map(({ id }) => id) };
 }
 
-test('the script is formatted', () => {
+test('the probe script is formatted', () => {
   run('mix', ['format', '--check-formatted', 'doctor/probe/probe.exs'], '.');
 });
 
@@ -42,7 +45,7 @@ describe('a release with Mnesia and :ra', withRa, () => {
   });
   after(() => release.stop());
 
-  test('a healthy cluster has no cause: from a remote shell, and by rpc in nested quotes while that shell is attached', async () => {
+  test('the probe finds nothing on a healthy cluster, from a remote shell and by rpc in either kind of quotes', async () => {
     const shell = release.shell('a');
     await printed(shell, `iex(${a})`);
     const pasted = printed(shell, 'pasted: 2');
@@ -68,7 +71,7 @@ describe('a release with Mnesia and :ra', withRa, () => {
     assert.match(truncated.stderr, /output is truncated/);
   });
 
-  test('a call that hangs is ended, and the probe leaves no process, message, variable or application', async () => {
+  test('the probe times out a hanging call, and leaves no process, message, variable or application behind', async () => {
     const { length } = (
       await release.rpc(
         'a',
@@ -86,7 +89,7 @@ describe('a release with Mnesia and :ra', withRa, () => {
     assert.equal(length, 1);
   });
 
-  test('a suspended net_kernel is named, and the command that confirms it runs', async () => {
+  test('the probe detects a suspended net_kernel, and the confirmation command runs', async () => {
     await release.rpc('a', `:sys.suspend({:net_kernel, :"${c}"})`);
     try {
       const { ids, causes } = await diagnose(await probe('a'));
@@ -97,7 +100,7 @@ describe('a release with Mnesia and :ra', withRa, () => {
     }
   });
 
-  test('a lock of :global that is not released', async () => {
+  test('the probe detects a :global lock that is still held', async () => {
     const output = await release.rpc('a', `true = :global.set_lock({:global, self()})\n${script}`);
     const { ids, causes } = await diagnose(output);
     assert.deepEqual(ids, ['global-lock-held']);
@@ -105,7 +108,7 @@ describe('a release with Mnesia and :ra', withRa, () => {
     assert.match(await release.rpc('a', confirm), /current_stacktrace/);
   });
 
-  test('a frozen node is named', async () => {
+  test('the probe detects a frozen node', async () => {
     nodes[2]?.kill('SIGSTOP');
     const output = await probe('a').finally(() => nodes[2]?.kill('SIGCONT'));
     const { ids, nodes: views, unknown } = await diagnose(output);
@@ -114,7 +117,7 @@ describe('a release with Mnesia and :ra', withRa, () => {
     assert.match(unknown.join(), /only part of the cluster/);
   });
 
-  test('a cut shows as a part from one side, and with two leaders from both', async () => {
+  test('probing one side of a cut shows absent nodes, and probing both shows two leaders', async () => {
     await release.rpc('a', 'Shop.isolate()');
     await release.rpc('b', `Shop.take_over(:"${c}")`);
     const [minority, majority] = await Promise.all([probe('a'), probe('b')]);
@@ -132,7 +135,7 @@ describe('a release with Mnesia and :ra', withRa, () => {
     ]);
   });
 
-  test('nodes without epmd on different ports, and a setting that only one has', async () => {
+  test('the probe detects differing ports of nodes without epmd, and prints their kernel settings', async () => {
     const [first, second] = [String(await freePort()), String(await freePort())];
     await Promise.all([
       release.start('e', `-erl_epmd_port ${first}`),
@@ -147,7 +150,7 @@ describe('a release with Mnesia and :ra', withRa, () => {
     assert.match(JSON.stringify(causes[0]?.evidence), new RegExp(`dials port ${first}, but f@127.0.0.1 listens on port ${second}`));
   });
 
-  test('a hidden node with another clock and tick time', async () => {
+  test('the probe detects a hidden node, clock skew and differing tick times', async () => {
     await release.start('d', '-hidden -kernel net_ticktime 90', ['faketime', '-m', '--exclude-monotonic', '-f', '+30s']);
     await release.rpc('d', `true = Node.connect(:"${b}")`);
     const { ids, causes } = await diagnose(await probe('b'));

@@ -1,6 +1,6 @@
 /**
- * The edits of all rules, in their cases and in each rewrite of those: they pass the gate, bring no error or warning of the compiler, and
- * leave nothing for `mix format` to do. Of the rewritten ones Elixir sees a fixed sample; with `REWRITES=all`, all.
+ * Checks the edits of all rules, on their test cases and on rewritten variants: each must pass the gate, add no compiler error or warning,
+ * and be formatted. Only a fixed sample of the variants is compiled and formatted, unless `REWRITES=all` is set.
  */
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
@@ -25,7 +25,7 @@ const isSampled = (name: string): boolean => process.env.REWRITES === 'all' || c
 const counts = { gated: 0, formatted: 0, compiled: 0 };
 
 for (const rule of rules) {
-  test(`The examples of ${rule.id} are Elixir, and their edits pass the gate, the formatter and the compiler`, async () => {
+  test(`The examples of ${rule.id} parse, and their edits pass the gate, the formatter and the compiler`, async () => {
     const defects: string[] = [];
     for (const example of casesOf(rule)) {
       for (const [name, text] of textsOf(example)) {
@@ -55,7 +55,7 @@ for (const rule of rules) {
   });
 }
 
-test('Rewritten cases still have edits to check', (t) => {
+test('More than 1000 edits of cases and their variants were checked', (t) => {
   t.diagnostic(JSON.stringify(counts));
   assert.ok(counts.gated > 1000);
 });

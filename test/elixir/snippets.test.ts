@@ -1,4 +1,4 @@
-/** Expanded snippets in a real Elixir: each one alone, and together as a `:ra` cluster on real nodes. */
+/** Compiles each expanded snippet on its own, and runs them together as a `:ra` cluster on real nodes. */
 import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
@@ -56,7 +56,7 @@ function functions(prefixes: readonly string[], more = {}): string {
 
 let application: string | undefined;
 
-/** Compiles, once, an application that consists of snippets and of the `defmodule` lines around those that are functions. */
+/** Compiles an application made of snippets, wrapping function snippets in a `defmodule`. Returns its ebin folder, cached. */
 function shop(): string {
   if (application) return application;
   const membership = ['ra-add-member', 'ra-remove-member', 'ra-query-stale'];
@@ -90,8 +90,8 @@ function shop(): string {
 
 const passes = (count: number, ...files: readonly string[]) => assertPasses(count, files, folder, shop());
 
-// Much of their time is spent waiting for elections and timeouts.
-describe('snippets at work', { concurrency: 2 }, () => {
+// These run concurrently because they mostly wait for elections and timeouts.
+describe('snippets at runtime', { concurrency: 2 }, () => {
   test('the snippets alone run a :ra cluster on three real nodes', withRa, () => passes(3, here('snippets/ra_test.exs')));
 
   test('leases, request ids and transactions behave as described', () => passes(4, here('snippets/local_test.exs')));

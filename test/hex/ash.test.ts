@@ -6,7 +6,7 @@ import test from 'node:test';
 import { copyLayers } from './project';
 import { fromTests, isBefore, project, type Result, run, statuses, statusOf } from './run';
 
-test('actions are raced however they are called, and their saved races pass after the fixes', async (t) => {
+test('Ash actions are raced in every call style, and nothing is reported after the fixes', async (t) => {
   const root = project('ash-actions', 'ash-styles');
   const read = (file: string) => readFileSync(path.join(root, file), 'utf8');
   const linesOf = ({ findings }: Result) =>
@@ -21,7 +21,7 @@ test('actions are raced however they are called, and their saved races pass afte
   ];
   const found = await fromTests(root, 1, '--save');
 
-  await t.test('a finding stands at the change, the validation or the action', () => {
+  await t.test('findings point at the change, the validation or the action', () => {
     assert.deepEqual(linesOf(found), causes, found.text);
     assert.equal(statusOf(found, 'Shop.Account.withdraw with itself'), 'failed');
     assert.equal(statusOf(found, 'Shop.Stock.pay_fee/2 with itself'), 'failed');
@@ -34,7 +34,7 @@ test('actions are raced however they are called, and their saved races pass afte
     assert.deepEqual([...new Set(statuses(found))].sort(), ['failed', 'passed'], found.text);
   });
 
-  await t.test('the summary counts actions, seeds as fixtures, and what is left out', () => {
+  await t.test('the summary counts seeds as fixtures, and lists actions that were left out or never exercised', () => {
     assert.match(found.text, /2 left out, 5 in the tests and their fixtures/);
     assert.match(found.text, /through Ash: Shop\.Counter\.reset \(lib\/counter\.ex:\d+\)/);
     assert.match(found.text, /a Task or a job: Shop\.Counter\.add \(/);
@@ -52,9 +52,10 @@ test('actions are raced however they are called, and their saved races pass afte
     assert.deepEqual(linesOf(again), causes, again.text);
   });
 
-  await t.test('an optimistic lock, a row lock, an identity and a filter cure them', async () => {
+  await t.test('an optimistic lock, a row lock, an identity and a filter fix the races', async () => {
     copyLayers(['ash-styles-fixed'], root);
-    // `pay_fee` does not handle the stale record, and no saved race accepts an exception that its run did not see.
+    // Two saved races still fail: `pay_fee` now raises on a stale record, and a saved race accepts only exceptions seen when it was
+    // recorded.
     const saved = await run(root, ['race'], 1);
     const failed = saved.scenarios.filter(({ status }) => status !== 'passed').map(({ name }) => name);
     assert.deepEqual(failed, ['Shop.Account.withdraw with Shop.Stock.pay_fee/2', 'Shop.Stock.pay_fee/2 with itself'], saved.text);

@@ -1,11 +1,11 @@
-/** The examples on the pages of the crash findings are reported and saved, and the remedies beside them pass. */
+/** Runs the examples from the pages of the crash rules: the bad ones must be reported and saved, and the good ones must pass. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { writeProject } from '../support/lab';
 import { casesOf } from '../support/rule-cases';
 import { fromTests, project, type Result, run, statuses } from './run';
 
-/** By the title of an example: its module, and the function around it unless it is one. */
+/** Maps an example's title to the module to put it in and, if it is only a function body, the function head. */
 const homes: Readonly<Record<string, readonly [module: string, head?: string]>> = {
   'Two writes': ['Users', 'change_password(user, current, new)'],
   'A job after the commit': ['Orders', 'pay(id)'],
@@ -45,7 +45,7 @@ end
 
 const crashesIn = ({ findings }: Result) => findings.flatMap(({ rule, path }) => (rules.includes(rule) ? `${path} ${rule}` : [])).sort();
 
-test('each example of a crash is reported, fails again from its race file, and passes with its remedy', async () => {
+test('each crash example is reported, fails again from its race file, and passes when corrected', async () => {
   const root = writeProject(sources('bad'), project('crash-pages'));
   const expected = examples.map(({ path, id }) => `${path} ${id}`).sort();
   const found = await fromTests(root, 1, '--save');

@@ -22,7 +22,7 @@ const marked = (...files: readonly string[]) =>
     )
     .sort();
 
-test('jobs that run twice, and jobs, mail and customers that a crash loses or repeats; the saved races fail until they are fixed', async () => {
+test('jobs, mail and customers that a crash loses or duplicates are reported, and a saved race passes once fixed', async () => {
   const found = await fromTests(root, 1, '--save');
   const expected = marked('lib/jobs.ex', 'lib/orders.ex');
   assert.deepEqual(ofCrashes(found), expected, found.text);

@@ -41,7 +41,7 @@ const poller = (pauseMs: number, timeoutMs: number) => ({
   end`,
 });
 
-test('Oban, and a process that crashes without the database and recovers, are no finding', withOban, async () => {
+test('a database cut passes with Oban and with a process that crashes and recovers', withOban, async () => {
   const root = writeProject({ ...starting(oban, 'Shop.Poller'), ...poller(2000, 5000) }, project('oban', 'items', 'drill'));
   renameSync(path.join(root, 'priv/repo/migrations/1_oban.exs'), path.join(root, 'priv/repo/migrations/2_oban.exs'));
   const flags = ['--write', 'Shop.Ledger.add(i)', '--observe', 'Shop.Ledger.all()', '--history', 'history.json'];
@@ -52,9 +52,9 @@ test('Oban, and a process that crashes without the database and recovers, are no
   );
 });
 
-test('the holder of a lock is cut, also from a Unix socket, and its application exits', async (t) => {
+test("a database cut targets the lock holder, works over a Unix socket, and reports the application's exit", async (t) => {
   const directory = writeProject({});
-  // Under root, the server runs as another user.
+  // When the tests run as root, PostgreSQL runs as another user and needs write access.
   chmodSync(directory, 0o1777);
   const postgres = await startPostgres({ unix_socket_directories: directory });
   t.after(() => postgres.stop());

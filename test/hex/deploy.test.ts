@@ -26,7 +26,7 @@ end
 
 const migration = (name: string, body: string) => `defmodule ${name} do\n  use Ecto.Migration\n  def change do\n${body}\n  end\nend\n`;
 
-test('a dropped column and a changed job fail, and the first of two releases passes', async () => {
+test('a deploy drill fails on a dropped column and changed job args, and passes for a backward-compatible release', async () => {
   const root = project('oban');
   release(
     'v1',

@@ -1,9 +1,9 @@
-/** Hand-written fakes, calls that write and return an error, and limits that only repeated calls reach. */
+/** Tests races with hand-written fakes, calls that write and return an error, and limits that only repeated calls reach. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { fromTests, project, run, statuses } from './run';
 
-test('what fakes, errors and distant limits hid fails, also when it is saved, and sound calls do not', async () => {
+test('races behind fakes, error returns and high limits fail, also when saved, and correct code does not', async () => {
   const root = project('fakes', 'repeats');
   const { scenarios, saved, text } = await fromTests(root, 1, '--save');
   const having = (wanted: string) =>

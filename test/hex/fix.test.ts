@@ -56,7 +56,7 @@ test('--fix leaves a suppressed finding alone, and writes nothing if a file chan
   assert.deepEqual(changesOf(before, treeOf(root)), ['lib/stock.ex']);
 });
 
-test('an index is proven on SQLite', async () => {
+test('a unique index fix is proven on SQLite', async () => {
   const { text } = await fromTests(project('sqlite', 'carts'), 1, 'test/carts_test.exs', '--diff');
   assert.match(text, /unique_index\(:carts[\s\S]*Proven: /);
 });
@@ -66,7 +66,7 @@ test('an edit does not abort the transaction of a caller that ignores its error'
   assert.match(text, /^\+ {4}within_transaction\(fn ->[\s\S]*Proven: .*2 tests pass/m);
 });
 
-test('an edit whose transaction encloses a branch that no race ran is shown, and not applied', async () => {
+test('a transaction edit around a branch that no race ran is shown but not applied', async () => {
   const root = project('items', 'untested-branch');
   const before = treeOf(root);
   const { status, stdout, stderr } = await race(
@@ -84,7 +84,7 @@ test('an edit whose transaction encloses a branch that no race ran is shown, and
   assert.match(answer, /lib\/audit.ex:6[\s\S]*^Not proven, so ask the user[\s\S]*^\+.*FOR UPDATE/m);
 });
 
-test('an edit is dropped if a later one cures its race too', async () => {
+test('an edit is dropped if a later one also fixes its race', async () => {
   const root = project('items', 'shared-cause');
   const file = 'lib/stock.ex';
   const original = readFileSync(path.join(root, file), 'utf8');

@@ -80,7 +80,7 @@ test('a drill keeps the rows that a Repo acknowledged through a kill and a rolli
   assert.deepEqual(verdicts, [{ status: 'passed', wrote: true, lost: 0 }], text);
 });
 
-/** Some rules leave a project alone whose lock file has SQLite. */
+/** Also removes SQLite from mix.lock, because some rules skip projects that depend on it. */
 function copyWithoutSqlite(root: string): void {
   copyLibraries(libraries, root);
   const lock = path.join(root, 'mix.lock');

@@ -1,4 +1,4 @@
-/** What calls take from the world and do to it: Mox, Req.Test, Swoosh, inline jobs and the process dictionary. */
+/** Tests races of calls with external inputs and side effects: Mox, Req.Test, Swoosh, inline jobs and the process dictionary. */
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
@@ -37,7 +37,7 @@ test('an effect that happens twice fails, and so does its saved race until the c
   assert.match(found.text, /mails \("Your code is \*\*\*" to ann@example.com\): 2; in a serial order: 1/);
   for (const file of found.saved) assert.doesNotMatch(readFileSync(path.join(root, file), 'utf8'), /Netsplit|request_id|logger/);
 
-  // A sound call still fails against a rival that is not.
+  // Skip the races of `Shop.Sound`: a correct call still fails when raced against a buggy one.
   const saved = found.saved.filter((file) => !file.includes('shop_sound'));
   assertBroken(await run(root, ['race', ...saved], 1));
   copyLayers(['outside-fixed'], root);
@@ -49,7 +49,7 @@ test('an effect that happens twice fails, and so does its saved race until the c
   );
 });
 
-test('a written race stubs a mock of the test helper, and is told which stub it lacks', async () => {
+test("a hand-written race can stub the test helper's mocks, and missing stubs are named", async () => {
   const setup = `%{id: id} = order = Shop.Repo.insert!(%Shop.Order{})
     Mox.stub(Shop.BankMock, :refund, fn _ -> :ok end)
     Mox.expect(Shop.BankMock, :create_customer, fn _ -> {:ok, "cus_1"} end)`;

@@ -1,9 +1,11 @@
-/** Siblings, copies, rivals, limits, leaked locks and early reloads on the real Ecto. */
+/**
+ * Tests derived scenarios on the real Ecto: similar rows, copied rows, conflicting calls, limits, leaked locks and reloads before commit.
+ */
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { fromTests, project, run, statuses } from './run';
 
-test('pairs that no test makes fail, also when they are saved, and their fixed twins pass', async () => {
+test('derived call pairs that no test makes fail, also when saved, and their fixed versions pass', async () => {
   const root = project('pairs');
   const { scenarios, saved, text } = await fromTests(root, 1, '--save');
   const having = (wanted: string) => scenarios.flatMap(({ name, status }) => (status === wanted ? [name.replaceAll('Shop.', '')] : []));

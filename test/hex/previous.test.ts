@@ -1,4 +1,4 @@
-/** The version of `drill --from` with the real Ecto, and with dependencies that differ. */
+/** Tests building and booting the old version for `drill --from`, with the real Ecto and with changed dependencies. */
 import assert from 'node:assert/strict';
 import { execSync } from 'node:child_process';
 import { rmSync } from 'node:fs';
@@ -19,7 +19,7 @@ async function bootBoth(lab: Lab, ref: string) {
   return { group, old: await group.boot('a', 'a@127.0.0.1', false, 'old'), now: await group.boot('b', 'b@127.0.0.1') };
 }
 
-test('both versions share a database of the old schema, on which the new migrations fail or succeed', async (t) => {
+test('both versions share a database with the old schema, and new migrations run against its data', async (t) => {
   const table = migration('Notes', 'CREATE TABLE notes (text text)');
   const root = release('v1', { ...ignored, 'priv/repo/migrations/1_notes.exs': table }, project());
   writeProject({ 'priv/repo/migrations/2_author.exs': migration('Author', 'ALTER TABLE notes ADD author text NOT NULL') }, root);
@@ -35,7 +35,7 @@ test('both versions share a database of the old schema, on which the new migrati
   });
 });
 
-test('an umbrella gets the dependencies of its old version, after the command that the error names', async () => {
+test("an umbrella's old version builds with its own dependencies, once the command in the error has fetched them", async () => {
   const library = (name: string, value: number, folder = '.') => ({
     [`${folder}/mix.exs`]: mixExs(name.toLowerCase()),
     [`${folder}/lib/value.ex`]: `defmodule ${name} do\ndef value, do: ${value}\ndef closure, do: fn -> __DIR__ end\nend`,

@@ -6,10 +6,10 @@ import path from 'node:path';
 import { labEnv, temporaryDirectory } from '../support/lab';
 import { recentPath } from '../support/recent-elixir';
 
-/** Ash does not compile on the oldest Elixir that the lab supports. */
+/** Selects a recent Elixir, because Ash does not compile on the oldest one that the lab supports. */
 export const hexEnv = { PATH: recentPath };
 
-/** Copies the folders over each other, so that each holds only the files that differ from those before it. */
+/** Copies fixture folders into `root` in order. Later layers overwrite earlier ones, so each holds only the files that differ. */
 export function copyLayers(layers: readonly string[], root: string): void {
   for (const layer of layers) cpSync(path.join('test/hex/projects', layer), root, { recursive: true });
 }
@@ -28,7 +28,7 @@ function mix(cwd: string, task: string, failure: string): void {
   throw new Error(`${failure}\n\nmix ${task}:\n${output}`);
 }
 
-/** Returns a project with all libraries compiled. It only reads the project that NETSPLIT_HEX_PROJECT names. */
+/** Returns a project with all libraries compiled. Copies them from NETSPLIT_HEX_PROJECT if set, without modifying that project. */
 export function prepareLibraries(): string {
   const lender = process.env.NETSPLIT_HEX_PROJECT;
   const root = lender ? temporaryDirectory() : path.resolve('out/test/hex-libraries');
@@ -51,7 +51,7 @@ export function createProject(libraries: string, layers: readonly string[]): str
   return root;
 }
 
-/** The state of everything below `root`, by relative path. Links are not followed. */
+/** Maps each relative path below `root` to a fingerprint, for detecting changes. Symlinks are not followed. */
 export function treeOf(root: string, folder = ''): ReadonlyMap<string, string> {
   const entries = readdirSync(path.join(root, folder)).flatMap((child): [string, string][] => {
     const name = path.join(folder, child);

@@ -5,7 +5,7 @@ import path from 'node:path';
 import test from 'node:test';
 import { fromTests, project, run, statuses, statusOf } from './run';
 
-test('a check in a controller or a plug fails in a raced request, also when it is saved', async () => {
+test('raced requests expose a stale check in a controller or plug, also when saved', async () => {
   const root = project('requests');
   const found = await fromTests(root, 1, '--save');
   const lines = found.findings.map(

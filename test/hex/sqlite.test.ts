@@ -9,7 +9,7 @@ import { netsplit } from '../support/race';
 import { changesOf, copyLayers, treeOf } from './project';
 import { env, fromTests, places, project, run, statuses } from './run';
 
-/** SQLite would refuse to open it, and `run` compares its bytes. */
+/** Writes a stand-in for the user's database. Any use is noticed: SQLite cannot open it, and `run` checks that it is unchanged. */
 const plant = (directory: string, name: string) => writeFileSync(path.join(directory, name), 'the rows of the user');
 
 test('races and crashes are found from the tests, and a saved lost update passes after its fix', async () => {
@@ -37,13 +37,13 @@ test('races and crashes are found from the tests, and a saved lost update passes
   assert.deepEqual(new Set(statuses(await run(root, ['race', ...saved(/\/shop_stock_take/)], 0))), new Set(['passed']));
 });
 
-test("the user's files", async (t) => {
+test("the user's SQLite files are never changed", async (t) => {
   const root = project('sqlite', 'sqlite-files');
   const data = temporaryDirectory();
   plant(root, 'relative.db');
   for (const name of ['absolute.db', 'absolute.db-wal', 'url.db', 'other.db']) plant(data, name);
 
-  /** With `signal`, the command gets it when its first scenario starts. */
+  /** Runs the CLI, and asserts that it changes no user file and leaves no scratch file. Sends `signal` when the first scenario starts. */
   async function lab(args: readonly string[], signal?: NodeJS.Signals) {
     const before = [root, data].map((directory) => [directory, treeOf(directory)] as const);
     const result = await netsplit(root, args, {
@@ -53,21 +53,21 @@ test("the user's files", async (t) => {
     const text = result.stdout + result.stderr;
     const scratches = [...text.matchAll(/scratch file (\S+\.db)/g)].map(([, file = '']) => file);
     const left = () => scratches.flatMap((file) => [file, `${file}-wal`, `${file}-shm`]).filter(existsSync);
-    // After SIGKILL a VM deletes them, which nothing reports.
+    // After SIGKILL, an Erlang VM deletes the scratch files. There is no event for that, so poll.
     for (let tries = 0; signal === 'SIGKILL' && left().length > 0 && tries < 600; tries++) await delay(50);
     assert.deepEqual(left(), []);
     for (const [directory, tree] of before) assert.deepEqual(changesOf(tree, treeOf(directory)), []);
     return { ...result, text, scratches };
   }
 
-  await t.test('each way to name a file leads to a scratch file, and each way to wait for its lock is followed', async () => {
+  await t.test('every form of database path is redirected to a scratch file, and every kind of lock wait is handled', async () => {
     const { stdout, text } = await lab(['race', '--format', 'json']);
     const scenarios: { name: string; status: string }[] = JSON.parse(stdout).scenarios;
     assert.equal(scenarios.length, 8, text);
     for (const { name, status } of scenarios) assert.equal(status, name.split(':')[0], `${name}\n${text}`);
   });
 
-  await t.test('a connection to another file ends the run', async () => {
+  await t.test('opening another SQLite file aborts the run', async () => {
     const { status, text } = await lab(['race', '--call', `Shop.Counters.reset("${data}/other.db")`]);
     assert.match(text, /tried to open the SQLite database \S+other\.db, and the lab refused/);
     assert.equal(status, 2);

@@ -7,9 +7,9 @@ import { followTutorial } from '../support/tutorial';
 import { copyLibraries } from './project';
 import { env, libraries } from './run';
 
-test('every command of the tutorial prints what it shows, on Phoenix and PostgreSQL', async () => {
+test('every tutorial command prints the documented output, on Phoenix and PostgreSQL', async () => {
   const base = { ...labEnv, ...env, TERM: 'xterm', SHELL: '/bin/bash' };
-  // A copy, which has Hex, so that Netsplit is not installed for the user.
+  // Use a copy of the Mix archives, which include Hex, so that the tutorial does not install Netsplit into the user's.
   const MIX_ARCHIVES = temporaryDirectory();
   cpSync(succeeds(`elixir -e 'Mix.start(); IO.write(Mix.path_for(:archives))'`, libraries, base), MIX_ARCHIVES, { recursive: true });
   let project = '';
@@ -21,7 +21,7 @@ test('every command of the tutorial prints what it shows, on Phoenix and Postgre
     return true;
   });
   assert.equal(ran.length, 11);
-  // What the workflow runs: the saved files, after `mix format`.
+  // Run the saved files as the CI workflow does. By now `mix format` has rewritten them.
   assert.match(
     succeeds('mix test && mix netsplit race && mix netsplit drill', project, { ...base, MIX_ARCHIVES }),
     /All 2 saved races passed[\s\S]*The drill passed/,

@@ -1,10 +1,13 @@
-/** `drill --from-tests` on the real Phoenix and LiveView. A finding shows that its test passes on two nodes once the store is shared. */
+/**
+ * Tests `drill --from-tests` on the real Phoenix and LiveView. Each finding also proves that its test can run on two nodes, because it is
+ * reported only if the test passes once the store is shared.
+ */
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import test from 'node:test';
 import { places, project, run } from './run';
 
-test('requests, LiveViews, channels and jobs keep their sandbox and mocks, and replicated or harmless state is silent', async () => {
+test('on two nodes, requests, LiveViews, channels and jobs keep their sandbox and mocks, and replicated or harmless state is not reported', async () => {
   const { findings, stores, text } = await run(project('two-nodes'), ['drill', '--from-tests'], 1);
   const lines = readFileSync('test/hex/projects/two-nodes/lib/shop.ex', 'utf8').split('\n');
   const marked = lines.flatMap((line) => line.split(' # ').slice(1));

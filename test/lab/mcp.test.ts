@@ -1,4 +1,4 @@
-/** The MCP tools `race`, `drill` and `verify` on real nodes, through the client of the protocol's own SDK. */
+/** Tests the MCP tools `race`, `drill` and `verify` on real nodes, through the MCP SDK's client. */
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { cpSync, readFileSync } from 'node:fs';
@@ -33,7 +33,7 @@ async function connect(t: TestContext, cwd = root) {
 
 const setup = 'poll = Polls.open(["tabs"])';
 
-test('a race is answered briefly with its steps, after progress', async (t) => {
+test('the race tool reports progress, then a short result with the steps', async (t) => {
   const { race } = await connect(t);
   const messages: string[] = [];
   const { text, failed } = await race(
@@ -48,7 +48,7 @@ test('a race is answered briefly with its steps, after progress', async (t) => {
   assert.match(messages.join('\n'), /This runs the application in [\s\S]*Starting two nodes/);
 });
 
-test('a race file that passes says what the calls returned, on nodes of the given names', async (t) => {
+test("a passing race file reports the calls' return values, and honours nodeNames", async (t) => {
   const { race } = await connect(t);
   const file = `race "reads" do\n  setup do\n    :"one@127.0.0.1" = node()\n    ${setup}\n  end\n  a Polls.vote(poll, "tabs")\n  b Polls.votes(poll, "tabs")\nend\n`;
   write(root, { 'polls/reads.race.exs': file });
@@ -57,7 +57,7 @@ test('a race file that passes says what the calls returned, on nodes of the give
   assert.doesNotMatch(text, /--[a-z]/);
 });
 
-test('a run that cannot tell is an error with the cause', async (t) => {
+test('an inconclusive race returns a tool error with the cause', async (t) => {
   const { race } = await connect(t);
   const raising = await race({ calls: ['Polls.close()'] });
   assert.ok(raising.failed, raising.text);
@@ -67,7 +67,7 @@ test('a run that cannot tell is an error with the cause', async (t) => {
   assert.match(recorded.text, /Repo/);
 });
 
-test('a drill is answered briefly with its steps and what was watched, after progress', async (t) => {
+test('the drill tool reports progress, then a short result with the steps and what was watched', async (t) => {
   const { drill } = await connect(t);
   const messages: string[] = [];
   const { text, failed } = await drill(
@@ -84,7 +84,7 @@ test('a drill is answered briefly with its steps and what was watched, after pro
   assert.match(messages.join('\n'), /This runs the application in .+Scenario 1 of 1, a is killed/s);
 });
 
-test('steps that pass say what their calls returned', async (t) => {
+test("a passing drill with steps reports the calls' return values", async (t) => {
   const { drill } = await connect(t);
   write(root, {
     'ledger/peers.drill.exs':
@@ -96,7 +96,7 @@ test('steps that pass say what their calls returned', async (t) => {
   );
 });
 
-test('from the prompt to a verified fix of examples/election', async (t) => {
+test('the investigate prompt and the tools lead to a verified fix of examples/election', async (t) => {
   const cwd = temporaryDirectory();
   cpSync('examples/election', cwd, { recursive: true });
   git(cwd, 'init', '-q');

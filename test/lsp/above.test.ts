@@ -6,7 +6,7 @@ import { FileChangeType } from 'vscode-languageserver/node';
 import { startEditor, temporaryFolder, uriOf } from './editor';
 import { inMemory } from './in-memory';
 
-test('diagnostics follow the manifests above the Mix project', async (t) => {
+test('diagnostics update when deployment files above the Mix project change', async (t) => {
   const root = temporaryFolder(t);
   cpSync('test/fixtures/projects/monorepo', root, { recursive: true });
   const editor = await startEditor(t, inMemory, { folders: [uriOf(root)] });

@@ -1,4 +1,4 @@
-/** What can be done about a finding, and what becomes of the text. */
+/** Tests the code actions of findings, and the text that they produce. */
 import assert from 'node:assert/strict';
 import test, { type TestContext } from 'node:test';
 import { type CodeAction, type CodeActionContext, CodeActionTriggerKind, type MarkupContent } from 'vscode-languageserver/node';
@@ -45,14 +45,14 @@ test('an unsafe fix is not preferred', async (t) => {
   assert.ok(fix?.edit !== undefined && fix.isPreferred !== true);
 });
 
-test('a comment above the line turns the rule off there', async (t) => {
+test('disabling a rule for a line inserts a suppression comment above it', async (t) => {
   const document = await opened(t, election);
   const text = await applied(document, wonByHalf, disableLine);
   assert.equal(text, election.replace(`    ${wonByHalf}`, `    # netsplit:disable-for-next-line ${quorum}\n    ${wonByHalf}`));
   assert.equal((await document.editor.diagnostics(document.uri)).length, 1);
 });
 
-test('a comment that is there names one more rule', async (t) => {
+test('disabling a rule extends an existing suppression comment', async (t) => {
   const above = '# netsplit:disable-for-next-line clock-wall-elapsed -- measured by hand';
   const document = await opened(t, election.replace(`    ${wonByHalf}`, `    ${above}\n    ${wonByHalf}`));
   const text = await applied(document, wonByHalf, disableLine);
@@ -62,14 +62,14 @@ test('a comment that is there names one more rule', async (t) => {
   );
 });
 
-test('lines end as the others do, and tabs stay tabs', async (t) => {
+test('a suppression comment keeps CRLF line endings and tab indentation', async (t) => {
   const text = election.replaceAll('\n', '\r\n').replaceAll('  ', '\t');
   const document = await opened(t, text);
   const disabled = await applied(document, wonByHalf, disableLine);
   assert.equal(disabled, text.replace(`\t\t${wonByHalf}`, `\t\t# netsplit:disable-for-next-line ${quorum}\r\n\t\t${wonByHalf}`));
 });
 
-test('where the line above is inside of a string, the comment goes behind the line, or there is none', async (t) => {
+test('line suppression is not offered inside a heredoc, and uses a trailing comment on its closing line', async (t) => {
   const inHeredoc = `defmodule A do\n  def f(votes, members) do\n    """\n    won: #{length(votes) >= div(length(members), 2)}\n    """\n  end\nend\n`;
   const document = await opened(t, inHeredoc);
   const titles = (await document.actionsOn(wonByHalf)).map(({ title }) => title);
@@ -82,7 +82,7 @@ test('where the line above is inside of a string, the comment goes behind the li
   assert.equal(text, afterHeredoc.replace(', 2)}', `, 2)} # netsplit:disable-for-this-line ${quorum}`));
 });
 
-test('a comment at the top turns the rule off in the file, below a shebang, and names further rules', async (t) => {
+test('file suppression goes below a shebang, and further rules extend the same comment', async (t) => {
   const script = `#!/usr/bin/env elixir\n${election}${timing}`;
   const document = await opened(t, script);
   const once = await applied(document, wonByHalf, disableFile);
@@ -92,7 +92,7 @@ test('a comment at the top turns the rule off in the file, below a shebang, and 
   assert.deepEqual(await document.editor.diagnostics(document.uri), []);
 });
 
-test('a comment that turns nothing off is unnecessary text, and goes', async (t) => {
+test('an unused suppression is tagged as unnecessary, and its fix removes it', async (t) => {
   const comment = `# netsplit:disable-for-next-line ${quorum} -- no longer`;
   const document = await opened(t, mended.replace('    length(votes)', `    ${comment}\n    length(votes)`));
   const [unused, ...others] = await document.editor.diagnostics(document.uri);
@@ -104,7 +104,7 @@ test('a comment that turns nothing off is unnecessary text, and goes', async (t)
   assert.equal(document.editor.textOf(document.uri), mended);
 });
 
-test('only what is asked for is offered', async (t) => {
+test('code actions are filtered by the requested kinds, trigger and diagnostics', async (t) => {
   const { editor, uri, actionsOn } = await opened(t, `${election}${timing}`);
   const kinds = async (context: Partial<CodeActionContext>) => [...new Set((await actionsOn(wonByHalf, context)).map(({ kind }) => kind))];
   assert.deepEqual(await kinds({ only: ['quickfix'] }), ['quickfix']);
@@ -126,7 +126,7 @@ test('only what is asked for is offered', async (t) => {
   assert.deepEqual(await fixed([second ?? assert.fail()]), [quorum, quorum]);
 });
 
-test('nothing is offered where nothing is found', async (t) => {
+test('code without findings has no code actions', async (t) => {
   const { actionsOn } = await opened(t, mended);
   assert.deepEqual(await actionsOn('defmodule'), []);
 });
@@ -135,7 +135,7 @@ const simulates = { initializationOptions: { commands: ['netsplit.simulate'] } }
 const simulationsOf = (actions: readonly CodeAction[]) =>
   actions.filter(({ command }) => command?.command === 'netsplit.simulate').map(({ title, command }) => [title, command?.arguments]);
 
-test('what a rule warns of can be seen in a simulated partition, where a scenario shows it and the client can', async (t) => {
+test('the simulator action is offered only if the rule has a scenario and the client has the command', async (t) => {
   const both = `${election}defmodule Shop.Leader do
   def quorum?(voters) do
     nodes = [node() | Node.list()]
@@ -157,7 +157,7 @@ end
   assert.deepEqual(simulationsOf(await withoutCommand.actionsOn(wonByHalf)), []);
 });
 
-test('a client without versioned edits gets plain ones, and no command that it does not have', async (t) => {
+test('a minimal client gets unversioned edits and no commands', async (t) => {
   const { editor, uri, actionsOn } = await opened(t, election, { capabilities: isPublishedTo });
   const actions = await actionsOn(wonByHalf);
   assert.ok(actions.every((action) => action.command === undefined && action.edit?.documentChanges === undefined));
@@ -165,7 +165,7 @@ test('a client without versioned edits gets plain ones, and no command that it d
   assert.notEqual(editor.textOf(uri), election);
 });
 
-test('hover: plain text where the client shows no Markdown, also on a rule that a comment names', async (t) => {
+test('hover: a client without Markdown gets plain text, also on a rule id in a suppression comment', async (t) => {
   const comment = `# netsplit:disable-for-next-line ${quorum} -- two sides by design`;
   const text = election.replace(`    ${wonByHalf}`, `    ${comment}\n    ${wonByHalf}`);
   const { editor, uri } = await opened(t, text, { capabilities: isPublishedTo });
@@ -178,7 +178,7 @@ test('hover: plain text where the client shows no Markdown, also on a rule that 
   assert.doesNotMatch(value, /[`*]/);
   assert.match(value, /docs\/rules\/quorum-half-is-not-majority\.md$/);
   assert.equal(await hoverOn('defmodule'), null);
-  // Turned off there, the rule says nothing; what a quorum is can still be read.
+  // The finding is suppressed on this line, but the hover still explains the quorum.
   const suppressed = (await hoverOn(wonByHalf))?.contents as MarkupContent | undefined;
   assert.match(suppressed?.value ?? '', /^Quorum of length\(members\)/);
   const found = (await hoverOn('length(acks)'))?.contents as MarkupContent | undefined;

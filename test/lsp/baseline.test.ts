@@ -1,4 +1,4 @@
-/** The editor hides what the command line has written to the baseline of `.netsplit.json`. */
+/** Tests that the server hides findings that the CLI wrote to the baseline named in `.netsplit.json`. */
 import assert from 'node:assert/strict';
 import test, { type TestContext } from 'node:test';
 import { type CodeAction, FileChangeType, type FullDocumentDiagnosticReport } from 'vscode-languageserver/node';
@@ -49,7 +49,7 @@ test('in a browser, a baseline hides squiggles, hovers and fixes as soon as it i
   assert.deepEqual(await lines(), [2, 6]);
 });
 
-test('the same mistake above a known one is the one that is underlined and fixed', async (t) => {
+test('when a baselined mistake is repeated above it, only the new one is reported and fixed', async (t) => {
   const mistake = (name: string) => `  def ${name}(id), do: with({:ok, members} <- :ra.members(id), do: members)\n`;
   const moduleOf = (...functions: string[]) => `defmodule A do\n${functions.join('')}end\n`;
   const { editor, uri, lines, record } = await opened(t, inMemory, moduleOf(mistake('old'), mistake('older')));

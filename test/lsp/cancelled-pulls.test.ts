@@ -1,4 +1,4 @@
-/** A pull that is cancelled while its answer is converted leaves no partial list in the editor, and no result id for one. */
+/** Tests that cancelling a diagnostic pull while the client converts its response keeps neither the partial list nor its result id. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import type { Uri } from 'vscode';
@@ -10,7 +10,7 @@ const uri = {} as Uri;
 
 const reportOf = (resultId: string) => ({ kind: 'full', resultId, items: [] }) as vsdiag.RelatedFullDocumentDiagnosticReport;
 
-test('the report of a document is discarded, and the library is told to pull again', async () => {
+test('a cancelled document pull discards its report and rejects with the cancellation error', async () => {
   const [cancelled, pull] = [new Error('cancelled'), new CancellationTokenSource()];
   let reports = 0;
   const { provideDiagnostics } = discardCancelledPulls(
@@ -26,7 +26,7 @@ test('the report of a document is discarded, and the library is told to pull aga
   assert.equal(reports, 1);
 });
 
-test('of the workspace, only the reports from before the cancellation are kept', async () => {
+test('a cancelled workspace pull keeps only the reports from before the cancellation', async () => {
   const pull = new CancellationTokenSource();
   const kept: unknown[] = [];
   const { provideWorkspaceDiagnostics } = discardCancelledPulls(assert.fail, assert.fail);

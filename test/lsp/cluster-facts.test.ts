@@ -1,4 +1,4 @@
-/** What a diagnosis needs of a project, as an editor asks for it. */
+/** Tests the request by which the editor gets the project facts that Doctor needs. */
 import assert from 'node:assert/strict';
 import { cpSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
@@ -7,7 +7,7 @@ import { type ClusterFacts, clusterFacts } from '../../core/workspace/protocol';
 import { startEditor, temporaryFolder, uriOf } from './editor';
 import { inMemory } from './in-memory';
 
-test('a project below the open folder: its formation, its own names, and findings with paths from its root', async (t) => {
+test('cluster facts of a nested project have its formation, its module names and project-relative findings', async (t) => {
   const top = temporaryFolder(t);
   const folder = path.join(top, 'inventory');
   cpSync('examples/inventory', folder, { recursive: true });
@@ -33,7 +33,7 @@ end
   assert.equal(facts.formation.deployments[0]?.release, 'inventory');
   assert.deepEqual(
     ['my_app', 'MyApp.Leader', 'MyApp.PubSub', 'MyApp.Presence', 'MyApp.Repo'].map((name) => facts.names[name]),
-    // Of two repos, neither is chosen.
+    // The project has two Repos, so `MyApp.Repo` is ambiguous and stays unmapped.
     ['inventory', 'Inventory.Leader', 'Inventory.PubSub', 'Inventory.Online', undefined],
   );
   assert.deepEqual([...new Set(facts.evidence.findings.map((finding) => finding.path))], ['lib/inventory/leader.ex']);

@@ -1,4 +1,4 @@
-/** Severities come from the project's `.netsplit.json`, then from the editor, and follow both as they change. */
+/** Tests that severities come from `.netsplit.json`, else from the editor's settings, and update when either changes. */
 import assert from 'node:assert/strict';
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
@@ -18,7 +18,7 @@ async function announce(editor: Editor, uri: string, type: FileChangeType): Prom
   await refreshed;
 }
 
-test('settings are asked for, and asked for again when they change', async (t) => {
+test('the server requests the settings at startup and after each change', async (t) => {
   const folder = temporaryFolder(t, 'shop');
   const editor = await startEditor(t, inMemory, { folders: [uriOf(folder)], settings: { rules: { [quorum]: 'hint' } } });
   const uri = uriOf(folder, 'lib/shop/election.ex');
@@ -40,7 +40,7 @@ test('settings are asked for, and asked for again when they change', async (t) =
   }
 });
 
-test('a client that cannot be asked gives settings at the start and with each change', async (t) => {
+test('a client without workspace/configuration passes settings at initialization and in change notifications', async (t) => {
   const uri = uriOf(temporaryFolder(t), 'election.ex');
   const initializationOptions = { settings: { rules: { [quorum]: 'hint' } } };
   const editor = await startEditor(t, inMemory, { capabilities: isPublishedTo, initializationOptions });
@@ -51,7 +51,7 @@ test('a client that cannot be asked gives settings at the start and with each ch
 });
 
 for (const transport of [inMemory, worker]) {
-  test(`.netsplit.json wins over the settings, and holds as long as it is there (${transport.name})`, async (t) => {
+  test(`the nearest .netsplit.json overrides the settings until it is deleted (${transport.name})`, async (t) => {
     const folder = temporaryFolder(t, 'shop');
     const file = path.join(folder, '.netsplit.json');
     const editor = await startEditor(t, transport, { folders: [uriOf(folder)], settings: { rules: { [quorum]: 'hint' } } });
@@ -80,7 +80,7 @@ for (const transport of [inMemory, worker]) {
   });
 }
 
-test('what is wrong in .netsplit.json is shown in it, and what it said before still holds', async (t) => {
+test('an invalid .netsplit.json gets a diagnostic, and the last valid configuration stays in effect', async (t) => {
   const folder = temporaryFolder(t, 'shop');
   const file = path.join(folder, '.netsplit.json');
   const configuration = uriOf(file);
@@ -102,7 +102,7 @@ test('what is wrong in .netsplit.json is shown in it, and what it said before st
   assert.match(String(diagnostics[0]?.message), /quorum-half-is-not-majority/);
   assert.deepEqual(await severitiesOf(editor, uri), [DiagnosticSeverity.Information]);
 
-  // Opened, the editor's text is the one that counts.
+  // While the file is open, the editor's text overrides the one on disk.
   await editor.open(configuration, wrong, 'jsonc');
   await editor.change(configuration, rulesAre('hint'));
   await editor.published(configuration, (params) => params.diagnostics.length === 0);
@@ -117,7 +117,7 @@ test('what is wrong in .netsplit.json is shown in it, and what it said before st
   assert.deepEqual(await severitiesOf(editor, uri), [DiagnosticSeverity.Error]);
 });
 
-test('an invalid .netsplit.json at the root is shown before any file is opened; one of a dependency is not', async (t) => {
+test('an invalid root .netsplit.json is reported before any file is opened, but one in deps is not', async (t) => {
   const folder = temporaryFolder(t, 'shop');
   writeFileSync(path.join(folder, '.netsplit.json'), '{ "rules": ');
   mkdirSync(path.join(folder, 'deps/ra'), { recursive: true });
@@ -135,7 +135,7 @@ test('an invalid .netsplit.json at the root is shown before any file is opened; 
 });
 
 for (const capabilities of [pulls, isPublishedTo]) {
-  test(`with run: onSave findings follow the saves (${capabilities === pulls ? 'pulled' : 'published'})`, async (t) => {
+  test(`with run: onSave, findings update only on save (${capabilities === pulls ? 'pulled' : 'published'})`, async (t) => {
     const folder = temporaryFolder(t);
     const settings = { run: 'onSave' };
     const editor = await startEditor(t, inMemory, {
@@ -150,7 +150,7 @@ for (const capabilities of [pulls, isPublishedTo]) {
       capabilities === pulls ? (await editor.diagnostics(uri)).length : (await editor.published(uri, () => true)).diagnostics.length;
     assert.equal(await count(), 2);
     await editor.change(uri, mended);
-    // Answered after the change, so that the change is known to have arrived.
+    // A round trip, to make sure that the server has received the change.
     await editor.codeActions(uri, { start: { line: 0, character: 0 }, end: { line: 0, character: 0 } });
     assert.equal(await count(), 2);
     const refreshed = capabilities === pulls ? editor.refresh() : editor.published(uri, ({ version }) => version === 2);

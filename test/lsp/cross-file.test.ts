@@ -13,11 +13,11 @@ type File = keyof typeof files;
 interface Opened {
   readonly editor: Editor;
   uri(file: string): string;
-  /** The rules that find something in a file. */
+  /** Returns the rule ids of the file's diagnostics. */
   rulesOf(file: File): Promise<readonly unknown[]>;
 }
 
-/** The application on disk, with some of its files open. */
+/** Writes the application to disk, starts an editor, and opens the files in `open`. */
 async function opened(
   t: TestContext,
   transport: Transport,
@@ -40,7 +40,7 @@ const started = ['global-name-already-started'];
 const unwired = ['libcluster-supervisor-wiring'];
 
 for (const transport of [inMemory, worker]) {
-  test(`a child, its definition and its name; a topology and its supervisor (${transport.name})`, async (t) => {
+  test(`editing a supervisor or a name helper updates findings in other files (${transport.name})`, async (t) => {
     const [app, leader, helper, config] = [
       'lib/shop/application.ex',
       'lib/shop/leader.ex',
@@ -74,7 +74,7 @@ for (const transport of [inMemory, worker]) {
   });
 }
 
-test('a wrapper for remote calls and its callers', async (t) => {
+test('findings update when an RPC wrapper, its caller or rpcWrappers changes', async (t) => {
   const [wrapper, caller] = ['lib/shop/remote.ex', 'lib/shop/stock.ex'] as const;
   const { editor, uri, rulesOf } = await opened(t, inMemory, [wrapper, caller]);
   assert.deepEqual(await rulesOf(caller), []);
@@ -93,7 +93,7 @@ test('a wrapper for remote calls and its callers', async (t) => {
   assert.deepEqual(await rulesOf(wrapper), []);
 });
 
-test('in a long file, a finding behind a wrapper comes when typing pauses, and stays while it goes on', async (t) => {
+test('in a long file, a finding through a wrapper appears after a typing pause and survives further edits', async (t) => {
   const store =
     'defmodule Shop.Store do\n  def look(key), do: :mnesia.dirty_read(:stock, key)\n  def keep(row), do: :mnesia.dirty_write(row)\nend\n';
   const { editor, uri } = await opened(t, inMemory, [], {}, { 'lib/shop/store.ex': store, 'lib/shop/long.ex': '' });
@@ -114,7 +114,7 @@ test('in a long file, a finding behind a wrapper comes when typing pauses, and s
   assert.deepEqual(await found(), []);
 });
 
-test('a client that is published to is told of the other files without a save', async (t) => {
+test('a push client gets updated diagnostics for other files without a save', async (t) => {
   const [app, leader] = ['lib/shop/application.ex', 'lib/shop/leader.ex'] as const;
   const { editor, uri } = await opened(t, inMemory, [app, leader], { capabilities: isPublishedTo });
   await editor.published(uri(leader), ({ diagnostics }) => diagnostics[0]?.code === 'global-name-already-started');
@@ -122,7 +122,7 @@ test('a client that is published to is told of the other files without a save', 
   await editor.published(uri(leader), ({ diagnostics }) => diagnostics.length === 0);
 });
 
-test("after Don't Save, a client that is published to is told of the other files", async (t) => {
+test("after Don't Save, a push client gets updated diagnostics for other files", async (t) => {
   const [app, leader] = ['lib/shop/application.ex', 'lib/shop/leader.ex'] as const;
   const { editor, uri } = await opened(t, inMemory, [app, leader], { capabilities: isPublishedTo });
   await editor.published(uri(leader), ({ diagnostics }) => diagnostics.length > 0);
@@ -134,7 +134,7 @@ test("after Don't Save, a client that is published to is told of the other files
   assert.equal(diagnostics[0]?.code, 'global-name-already-started');
 });
 
-test("after Don't Save of a text that was restored unsaved, a client that pulls is asked to pull again", async (t) => {
+test("after Don't Save of a file that was opened with unsaved text, a pull client is asked to refresh", async (t) => {
   const [leader, helper] = ['lib/shop/leader.ex', 'lib/shop/names.ex'] as const;
   const { editor, uri, rulesOf } = await opened(t, inMemory, [leader]);
   await editor.open(uri(helper), names.replace('name}}', '{name, node()}}}'));

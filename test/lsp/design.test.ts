@@ -12,7 +12,7 @@ async function opened(t: TestContext, commands: readonly string[], text = umbrel
   const editor = await startEditor(t, inMemory, { folders: [uriOf(folder)], initializationOptions: { commands } });
   const uri = uriOf(folder, electionFile);
   await editor.open(uri, text);
-  // An action does not wait for a project that takes long to read; this does.
+  // Wait for the project to load: a workspace pull blocks on that, but a code action request does not.
   await editor.connection.sendRequest('workspace/diagnostic', { previousResultIds: [] });
   async function designsOn(part: string) {
     const actions = await editor.codeActions(uri, rangeOf(text, part));
@@ -24,7 +24,7 @@ async function opened(t: TestContext, commands: readonly string[], text = umbrel
   return { designsOn, project: uriOf(folder, 'apps/shop') };
 }
 
-test('an election opens the wizard at a leader, with its module and its application; a wrong quorum does not', async (t) => {
+test("Design this… passes an election's module and project to the wizard, and is not offered for a wrong quorum", async (t) => {
   const { designsOn, project } = await opened(t, ['netsplit.design']);
   assert.deepEqual(await designsOn('leader_dead?()'), [
     ['Design this…', 'netsplit.design', [{ answers: { kind: 'leader', name: 'Shop.Leader' }, project }]],
@@ -32,12 +32,12 @@ test('an election opens the wizard at a leader, with its module and its applicat
   assert.deepEqual(await designsOn('>= div'), []);
 });
 
-test('of nested modules the inner one is named', async (t) => {
+test('Design this… names the innermost module', async (t) => {
   const { designsOn } = await opened(t, ['netsplit.design'], `defmodule Shop.Jobs do\n${electionIn('Runner')}end\n`);
   assert.match(JSON.stringify(await designsOn('leader_dead?()')), /"name":"Shop\.Jobs\.Runner"/);
 });
 
-test('a client without the wizard is not offered it', async (t) => {
+test('Design this… is not offered to a client without the wizard', async (t) => {
   const { designsOn } = await opened(t, ['netsplit.explainRule', 'netsplit.simulate']);
   assert.deepEqual(await designsOn('leader_dead?()'), []);
 });

@@ -1,4 +1,4 @@
-/** Diagnostics are those of the newest text, of the user's own files, wherever they are. */
+/** Tests which documents get diagnostics, and that the diagnostics match the latest text. */
 import assert from 'node:assert/strict';
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
@@ -12,7 +12,7 @@ import { worker } from './transports';
 const codesOf = (diagnostics: readonly Diagnostic[]) => diagnostics.map(({ code }) => code);
 const placesIn = (text: string, diagnostics: readonly Diagnostic[]) => diagnostics.map(({ range }) => textAt(text, range));
 
-test('a client that cannot pull is published to, with the version, until the document is closed', async (t) => {
+test('a push client gets versioned diagnostics, which are cleared on close', async (t) => {
   const editor = await startEditor(t, inMemory, { capabilities: isPublishedTo });
   assert.equal(editor.initialized.capabilities.diagnosticProvider, undefined);
   const uri = uriOf(temporaryFolder(t), 'election.ex');
@@ -26,7 +26,7 @@ test('a client that cannot pull is published to, with the version, until the doc
   await editor.published(uri, ({ version, diagnostics }) => version === undefined && diagnostics.length === 0);
 });
 
-test('after a burst of changes the published diagnostics are those of the newest text, and few were published', async (t) => {
+test('a burst of changes publishes few diagnostics updates, ending with the latest text', async (t) => {
   const editor = await startEditor(t, inMemory, { capabilities: isPublishedTo });
   const uri = uriOf(temporaryFolder(t), 'election.ex');
   await editor.open(uri, mended);
@@ -70,7 +70,7 @@ for (const [name, text] of [
   });
 }
 
-test('untitled documents and lone files are linted; revisions, fetched code and other languages are not', async (t) => {
+test('untitled and standalone files are linted, but git revisions, dependencies and other languages are not', async (t) => {
   const folder = temporaryFolder(t);
   const editor = await startEditor(t, inMemory, { folders: [uriOf(folder)] });
   const linted = ['untitled:Untitled-1', uriOf(temporaryFolder(t), 'elsewhere.ex'), uriOf(folder, 'script.exs')];
@@ -88,7 +88,7 @@ test('untitled documents and lone files are linted; revisions, fetched code and 
   assert.deepEqual(await editor.diagnostics(markdown), []);
 });
 
-test('a document of more than 2 MiB is not linted, which the log says once', async (t) => {
+test('a document over 2 MiB is skipped, with one log message', async (t) => {
   const editor = await startEditor(t, inMemory);
   const uri = uriOf(temporaryFolder(t), 'data.ex');
   await editor.open(uri, `${election}# ${'é'.repeat(1024 * 1024)}\n`);
@@ -101,7 +101,7 @@ test('a document of more than 2 MiB is not linted, which the log says once', asy
 });
 
 for (const transport of [inMemory, worker]) {
-  test(`findings know the files of the project, as they are in the editor (${transport.name})`, async (t) => {
+  test(`cross-file findings use the unsaved text of open files (${transport.name})`, async (t) => {
     const folder = temporaryFolder(t, 'shop');
     const editor = await startEditor(t, transport, { folders: [uriOf(folder)] });
     const clock = uriOf(folder, 'lib/shop/clock.ex');
@@ -120,7 +120,7 @@ for (const transport of [inMemory, worker]) {
   });
 }
 
-test('an app of an umbrella is part of the umbrella, a nested project is one of its own', async (t) => {
+test('an umbrella app belongs to the umbrella, but another nested Mix project is separate', async (t) => {
   const folder = temporaryFolder(t);
   const write = (file: string, text: string): void => {
     mkdirSync(path.dirname(path.join(folder, file)), { recursive: true });
@@ -145,7 +145,7 @@ test('an app of an umbrella is part of the umbrella, a nested project is one of 
   assert.equal(await severityAt('apps/shop/lib/timing.ex'), DiagnosticSeverity.Warning);
 });
 
-test('a file that .gitignore names is not part of the project, from the moment that it does', async (t) => {
+test('adding a file to .gitignore removes it from the project', async (t) => {
   const folder = temporaryFolder(t, 'shop');
   const editor = await startEditor(t, inMemory, { folders: [uriOf(folder)] });
   const clock = uriOf(folder, 'lib/shop/clock.ex');
@@ -158,7 +158,7 @@ test('a file that .gitignore names is not part of the project, from the moment t
   assert.deepEqual(await editor.diagnostics(clock), []);
 });
 
-test('a client that watches no files has the disk read again with each save', async (t) => {
+test('without file watching, the server rereads the disk on save', async (t) => {
   const folder = temporaryFolder(t, 'shop');
   const { workspace, ...others } = pulls;
   const capabilities = { ...others, workspace: { ...workspace, didChangeWatchedFiles: { dynamicRegistration: false } } };
@@ -173,7 +173,7 @@ test('a client that watches no files has the disk read again with each save', as
   assert.equal((await editor.diagnostics(uri))[0]?.severity, DiagnosticSeverity.Warning);
 });
 
-test('folders come and go while the server runs', async (t) => {
+test('workspace folders can be added and removed at runtime', async (t) => {
   const [first, second] = [temporaryFolder(t, 'shop'), temporaryFolder(t, 'shop')];
   writeFileSync(path.join(second, '.netsplit.json'), '{ "rules": { "no-such-rule": "off" } }');
   const editor = await startEditor(t, inMemory, { folders: [uriOf(first)] });
@@ -188,11 +188,11 @@ test('folders come and go while the server runs', async (t) => {
 
   await changeFolders({ added: [], removed: [folder] });
   await editor.published(configuration, ({ diagnostics }) => diagnostics.length === 0);
-  // Outside of every folder it is a file like any other.
+  // With its workspace folder removed, the file in `deps` is linted like any standalone file.
   assert.deepEqual(codesOf(await editor.diagnostics(foreign)), [quorum, quorum]);
 });
 
-test('a virtual folder is read through the client, also by a server with a disk', async (t) => {
+test('a virtual folder is read through the client, even if the server has disk access', async (t) => {
   const asked: string[] = [];
   const files: Readonly<Record<string, string>> = {
     '/shop/mix.exs': 'defmodule Shop.MixProject do\n  use Mix.Project\n  def project, do: [app: :shop, version: "1.0.0"]\nend\n',
@@ -214,7 +214,7 @@ test('a virtual folder is read through the client, also by a server with a disk'
   );
 });
 
-test('the document that was changed last is linted before those that were asked about earlier', async (t) => {
+test('the most recently changed document is linted ahead of earlier requests', async (t) => {
   const editor = await startEditor(t, inMemory);
   const uris = Array.from({ length: 20 }, (_, n) => `untitled:${n}`);
   const last = 'untitled:last';

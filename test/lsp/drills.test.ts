@@ -44,7 +44,7 @@ test('an election offers Run this on real nodes only to a client with that comma
   }
 });
 
-test('the drill of an election calls leader? of the module that is its public interface', async (t) => {
+test("an election's drill calls leader? on the public interface module", async (t) => {
   const folder = temporaryFolder(t);
   cpSync('examples/election/lib', path.join(folder, 'lib'), { recursive: true });
   cpSync('examples/election/mix.exs', path.join(folder, 'mix.exs'));

@@ -1,4 +1,4 @@
-/** An editor for tests: speaks the protocol with the built server, keeps documents as an editor does, and waits for events, never for time. */
+/** An LSP client for tests. It tracks open documents like an editor, and waits on events instead of sleeping. */
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { cpSync, lstatSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, realpathSync, rmSync } from 'node:fs';
@@ -33,7 +33,7 @@ import {
 import { TextDocument } from 'vscode-languageserver-textdocument';
 import type { Server, Transport } from './transports';
 
-/** What VS Code's client says it can, as far as the server looks. */
+/** The capabilities of VS Code's client that the server reads, including pull diagnostics. */
 export const pulls: ClientCapabilities = {
   workspace: {
     configuration: true,
@@ -58,7 +58,7 @@ export const pulls: ClientCapabilities = {
   },
 };
 
-/** A plain client: it is published to, registers nothing and cannot be asked for settings. */
+/** A minimal client: push diagnostics only, no dynamic registration and no `workspace/configuration`. */
 export const isPublishedTo: ClientCapabilities = {
   textDocument: {
     codeAction: { codeActionLiteralSupport: { codeActionKind: { valueSet: [] } } },
@@ -71,7 +71,7 @@ export interface EditorOptions {
   readonly capabilities?: ClientCapabilities;
   readonly folders?: readonly string[];
   readonly initializationOptions?: unknown;
-  /** The section `netsplit` of the settings, where the client can be asked. */
+  /** The `netsplit` settings, returned for `workspace/configuration` requests. */
   readonly settings?: unknown;
 }
 
@@ -79,40 +79,40 @@ export interface Editor {
   readonly server: Server;
   readonly connection: ProtocolConnection;
   readonly initialized: InitializeResult;
-  /** What the server has registered and not unregistered. */
+  /** The server's active dynamic registrations. */
   readonly registrations: Registration[];
   readonly log: LogMessageParams[];
   readonly publications: readonly PublishDiagnosticsParams[];
   settings: unknown;
   open(uri: string, text: string, languageId?: string): Promise<void>;
-  /** Replaces a range, or the whole text, as the next version. */
+  /** Replaces a range, or the whole text, and increments the document's version. */
   change(uri: string, newText: string, range?: Range): Promise<void>;
   save(uri: string): Promise<void>;
   close(uri: string): Promise<void>;
   textOf(uri: string): string;
   pull(uri: string, previousResultId?: string): Promise<DocumentDiagnosticReport>;
-  /** The diagnostics of a full report. */
+  /** Pulls a full report and returns its diagnostics. */
   diagnostics(uri: string): Promise<readonly Diagnostic[]>;
-  /** The newest published diagnostics of the document for which `accept` holds, waited for. */
+  /** Waits for a publication for the document that satisfies `accept`, and returns the latest such one. */
   published(uri: string, accept: (params: PublishDiagnosticsParams) => boolean): Promise<PublishDiagnosticsParams>;
   codeActions(uri: string, range: Range, context?: Partial<CodeActionContext>): Promise<readonly CodeAction[]>;
   hover(uri: string, position: Position): Promise<Hover | null>;
   /** Applies the edits of an action to the documents. */
   apply(action: CodeAction): Promise<void>;
   changeFiles(changes: readonly { readonly uri: string; readonly type: FileChangeType }[]): Promise<void>;
-  /** Resolves with the next refresh that the server asks for from now on. */
+  /** Resolves when the server next requests a diagnostics refresh. */
   refresh(): Promise<void>;
   /** Resolves with the first line of the log that matches. */
   logged(pattern: RegExp): Promise<string>;
   /** Resolves once the server has registered the method. */
   registered(method: string): Promise<Registration>;
-  /** Resolves with the next change of what is registered. */
+  /** Resolves when the server next registers or unregisters a capability. */
   registeredNext(): Promise<void>;
-  /** Says goodbye; returns the exit code. */
+  /** Sends `shutdown` and `exit`, and returns the exit code. */
   shutdown(): Promise<number | null>;
 }
 
-/** Starts a server and an editor around it, both of which end with the test. */
+/** Starts a server and connects an editor to it. Both are stopped when the test ends. */
 export async function startEditor(t: Pick<TestContext, 'after'>, transport: Transport, options: EditorOptions = {}): Promise<Editor> {
   const server = await transport.start(t);
   const connection = createProtocolConnection(server.reader, server.writer);
@@ -160,7 +160,7 @@ export async function startEditor(t: Pick<TestContext, 'after'>, transport: Tran
     log.push(message);
     happened('log');
   });
-  // What still waits for an answer of a server that has ended fails, instead of waiting for ever.
+  // Reject pending requests when the server exits, so that they do not hang.
   connection.onClose(() => connection.dispose());
   connection.listen();
 
@@ -244,7 +244,7 @@ export async function startEditor(t: Pick<TestContext, 'after'>, transport: Tran
   return editor;
 }
 
-/** The edits of a workspace edit by document; an edit for another version than the open one must not be applied. */
+/** Groups a workspace edit by document, and asserts that versioned edits match the open version. */
 function editsOf(edit: WorkspaceEdit, versionOf: (uri: string) => number | null): readonly (readonly [string, readonly TextEdit[]])[] {
   if (!edit.documentChanges) return Object.entries(edit.changes ?? {});
   return edit.documentChanges.map((change) => {
@@ -271,11 +271,11 @@ function orNull<Value>(read: () => Value): Value | null {
   }
 }
 
-/** A folder of the test's own, with a copy of a fixture where one is named, which goes with the test. */
+/** Creates a folder that is deleted after the test, optionally with a copy of a fixture. */
 export function temporaryFolder(t: TestContext, fixture?: string): string {
   const folder = realpathSync(mkdtempSync(path.join(tmpdir(), 'netsplit-lsp-')));
   t.after(() => rmSync(folder, { recursive: true, force: true }));
-  // The root of a repository: what stands above it does not count.
+  // Mark it as a repository root, so that files in parent folders are ignored.
   mkdirSync(path.join(folder, '.git'));
   if (fixture !== undefined) cpSync(path.resolve('test/fixtures/lsp', fixture), folder, { recursive: true });
   return folder;
@@ -293,7 +293,6 @@ export function rangeOf(text: string, part: string): Range {
   return { start: document.positionAt(start), end: document.positionAt(start + part.length) };
 }
 
-/** What a diagnostic points at. */
 export function textAt(text: string, range: Range): string {
   return TextDocument.create('', '', 0, text).getText(range);
 }

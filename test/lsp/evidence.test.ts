@@ -1,4 +1,4 @@
-/** What named rules find, for documents that a client writes. */
+/** Tests the evidence request, which returns the findings of given rules for documents that the client generates. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { rules } from '../../core/rules/index';
@@ -13,7 +13,7 @@ const rule = 'quorum-half-is-not-majority';
 const ask = (editor: Editor, params: EvidenceParams) => editor.connection.sendRequest<Evidence>(evidence, params);
 
 for (const transport of [inMemory, worker]) {
-  test(`every file of the folder is looked at, with the code around each finding, before and after its fix (${transport.name})`, async (t) => {
+  test(`evidence for a folder includes each finding's code before and after its fix (${transport.name})`, async (t) => {
     const folder = temporaryFolder(t, 'shop');
     const editor = await startEditor(t, transport, { folders: [uriOf(folder)] });
     const uri = uriOf(folder, 'lib/shop/election.ex');
@@ -34,7 +34,7 @@ for (const transport of [inMemory, worker]) {
   });
 }
 
-test('one file, rules that are off until asked for, and none', async (t) => {
+test('the evidence request handles strict rules, empty lists and missing files, and rejects invalid parameters', async (t) => {
   const folder = temporaryFolder(t, 'shop');
   const editor = await startEditor(t, inMemory, { folders: [uriOf(folder)] });
   const optional = rules.filter(({ strict }) => strict).map(({ id }) => id);
@@ -43,6 +43,6 @@ test('one file, rules that are off until asked for, and none', async (t) => {
   assert.equal((await ask(editor, { rules: optional, files: [] })).rules.length, optional.length);
   assert.deepEqual(await ask(editor, { rules: [], files: [uriOf(folder, 'lib/shop/clock.ex')] }), { rules: [], findings: [] });
   assert.deepEqual((await ask(editor, { rules: [rule], files: [uriOf(folder, 'lib/shop/nowhere.ex')] })).findings, []);
-  // What is no list of rules is an error, not an answer that reads as if nothing was found.
+  // A missing rule list must be an error, because an empty result would look like "no findings".
   await assert.rejects(ask(editor, {} as EvidenceParams));
 });

@@ -1,4 +1,4 @@
-/** A hover explains: why a finding matters, and what there is to learn about a quorum or a call to other nodes. */
+/** Tests hovers on findings, on quorum checks and on calls to other nodes. */
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
@@ -11,7 +11,7 @@ import { type Transport, worker } from './transports';
 
 const pages = { initializationOptions: { pages: 'file:///extension/docs/rules/' } };
 
-/** What a hover shows on the first occurrence of a part of an open document, and what it is about. */
+/** Hovers over the first occurrence of `part`. Returns the text of the hover's range (`on`) and its content (`value`). */
 async function hoverOn(editor: Editor, uri: string, part: string): Promise<{ readonly on: string; readonly value: string } | undefined> {
   const text = editor.textOf(uri);
   const hover = await editor.hover(uri, rangeOf(text, part).start);
@@ -19,19 +19,19 @@ async function hoverOn(editor: Editor, uri: string, part: string): Promise<{ rea
   return { on: textAt(text, hover.range ?? assert.fail('no range')), value: (hover.contents as MarkupContent).value };
 }
 
-/** An editor with the project of the examples, which has been read, and one of its files open. */
+/** Starts an editor on a copy of `examples/inventory`, opens `file`, and waits until the project has loaded. */
 async function inventory(t: TestContext, transport: Transport, file: string): Promise<{ readonly editor: Editor; readonly uri: string }> {
   const folder = temporaryFolder(t, path.resolve('examples/inventory'));
   const editor = await startEditor(t, transport, { folders: [uriOf(folder)], settings: { workspaceDiagnostics: 'open' }, ...pages });
   const uri = uriOf(folder, file);
   await editor.open(uri, readFileSync(path.join(folder, file), 'utf8'));
-  // A hover does not wait for a project that takes long to read; this does.
+  // A workspace pull blocks until the project has loaded, but a hover request does not.
   await editor.connection.sendRequest('workspace/diagnostic', { previousResultIds: [] });
   return { editor, uri };
 }
 
 for (const transport of [inMemory, worker]) {
-  test(`on a finding there are its reason, its fix and its page; once it is fixed, the quorum for this cluster (${transport.name})`, async (t) => {
+  test(`a finding's hover has its reason, fix and rule link, and a quorum table once it is fixed (${transport.name})`, async (t) => {
     const { editor, uri } = await inventory(t, transport, 'lib/inventory/quorum.ex');
     const hover = (await hoverOn(editor, uri, '>= quorum')) ?? assert.fail('no hover');
     assert.equal(hover.on, 'length(acks) >= quorum');
@@ -47,7 +47,7 @@ for (const transport of [inMemory, worker]) {
   });
 }
 
-test('a call to other nodes is explained in two lines with the page that says more, and nothing else is', async (t) => {
+test("a distributed call's hover explains its partition behaviour, and other code has no hover", async (t) => {
   const { editor, uri } = await inventory(t, inMemory, 'lib/inventory/leader.ex');
   const hover = (await hoverOn(editor, uri, 'PubSub.broadcast')) ?? assert.fail('no hover');
   assert.equal(hover.on, 'PubSub.broadcast(Inventory.PubSub, @topic, {:leader, node(), term})');
@@ -66,7 +66,7 @@ test('a call to other nodes is explained in two lines with the page that says mo
     assert.equal(await hoverOn(editor, uri, part), undefined, part);
 });
 
-test('a client that shows plain text gets plain text, and in a lone file no size is marked', async (t) => {
+test('a plain-text client gets no Markdown, and a standalone file has no cluster size marked', async (t) => {
   const editor = await startEditor(t, inMemory, { capabilities: isPublishedTo });
   await editor.open('untitled:Untitled-1', `${mended}:ra.local_query(id, fun)\n`);
   const quorum = (await hoverOn(editor, 'untitled:Untitled-1', wonByHalf)) ?? assert.fail('no hover');
@@ -78,7 +78,7 @@ test('a client that shows plain text gets plain text, and in a lone file no size
   assert.match(query.value, /\nMore: ra-stale-read: file:.+\/docs\/rules\/ra-stale-read\.md$/);
 });
 
-test('nothing is taught where nothing is linted', async (t) => {
+test('files in deps have no hovers', async (t) => {
   const folder = temporaryFolder(t);
   const editor = await startEditor(t, inMemory, { folders: [uriOf(folder)] });
   const foreign = uriOf(folder, 'deps/ra/lib/a.ex');
@@ -86,7 +86,7 @@ test('nothing is taught where nothing is linted', async (t) => {
   assert.equal(await hoverOn(editor, foreign, ':rpc'), undefined);
 });
 
-test('what the code calls something is no Markdown', async (t) => {
+test('names from the code cannot inject markup into a hover', async (t) => {
   const editor = await startEditor(t, inMemory);
   await editor.open('untitled:Untitled-1', 'def won?(votes, s), do: length(votes) >= div(length(s."a`<img>[b](c:d)"), 2) + 1\n');
   const quorum = (await hoverOn(editor, 'untitled:Untitled-1', '>= div')) ?? assert.fail('no hover');

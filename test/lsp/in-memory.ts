@@ -1,4 +1,4 @@
-/** The server in this process, over streams in memory. It is for tests of what the server answers; `transports.ts` has the real processes. */
+/** Runs the server in this process over in-memory streams, for tests of its responses. `transports.ts` starts real processes. */
 import assert from 'node:assert/strict';
 import path from 'node:path';
 import { PassThrough } from 'node:stream';
@@ -9,7 +9,10 @@ import { refusingAfterShutdown } from '../../server/src/protocol/shutdown';
 import { startServer } from '../../server/src/server';
 import type { Transport } from './transports';
 
-/** The server's library watches the client's process with an endless timer, and ends its own on `exit`. Here the two are one process. */
+/**
+ * Drops `processId` and forbids `exit`, because client and server share a process here. The LSP library would otherwise poll the client's
+ * pid with a timer that never ends, or exit the test process.
+ */
 class ClientWriter extends StreamMessageWriter {
   override write(message: Message & { readonly method?: string; readonly params?: object }): Promise<void> {
     assert.notEqual(message.method, 'exit', 'A server in memory cannot exit: use `stdio`.');
@@ -32,7 +35,7 @@ export const inMemory: Transport = {
     const connection = createConnection(readerOf(input), new StreamMessageWriter(output), refusingAfterShutdown());
     startServer(connection, { disk, pages: pathToFileURL(path.resolve('docs/rules')).href });
     const writer = new ClientWriter(input);
-    // Ends what the server does in the background.
+    // `shutdown` stops the server's background work.
     t.after(() => writer.write({ jsonrpc: '2.0', id: 'last', method: 'shutdown' } as Message));
     return { reader: readerOf(output), writer, ended: new Promise(() => {}), errors: () => '' };
   },

@@ -1,4 +1,4 @@
-/** A rule that fails costs its own findings only, and is named in the log once. */
+/** Tests that a rule that throws loses only its own findings, and is logged once per file. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { createExtractor } from '../../core/elixir/extract';
@@ -10,7 +10,7 @@ import { parseSettings } from '../../server/src/protocol/settings';
 import { rule } from '../support/rules';
 import { election, quorum } from './texts';
 
-test('a rule that throws is logged once per file, with its name, and the others go on', async () => {
+test('a rule that throws is logged by name once per file, and the other rules still report', async () => {
   const broken = rule('always-broken', {
     triggers: { words: ['defmodule'] },
     check: () => {

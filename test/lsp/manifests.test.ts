@@ -1,4 +1,4 @@
-/** Findings in documents that are not Elixir: manifests of a project, as they are in the editor. */
+/** Tests findings in open deployment files: YAML, vm.args, Dockerfile and fly.toml. */
 import assert from 'node:assert/strict';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
@@ -48,7 +48,7 @@ interface Opened {
   readonly uri: string;
 }
 
-/** A document of the fixture project, open in an editor. */
+/** Starts an editor on the `shop` fixture and opens one document in it. */
 async function opened(t: TestContext, file: string, text: string, languageId: string): Promise<Opened> {
   const folder = temporaryFolder(t, 'shop');
   const editor = await startEditor(t, inMemory, { folders: [uriOf(folder)] });
@@ -66,7 +66,7 @@ async function applied({ editor, uri }: Opened, title: string): Promise<string> 
 }
 
 for (const transport of [inMemory, worker]) {
-  test(`as they are typed, to the column (${transport.name})`, async (t) => {
+  test(`manifest findings have exact ranges and update on each edit (${transport.name})`, async (t) => {
     const folder = temporaryFolder(t, 'shop');
     const editor = await startEditor(t, transport, { folders: [uriOf(folder)] });
     const documents = [
@@ -89,7 +89,7 @@ for (const transport of [inMemory, worker]) {
   });
 }
 
-test('published to a client that does not pull, and cleared', async (t) => {
+test('manifest findings are pushed to a client that does not pull, and cleared when fixed', async (t) => {
   const folder = temporaryFolder(t, 'shop');
   const editor = await startEditor(t, inMemory, { folders: [uriOf(folder)], capabilities: isPublishedTo });
   const uri = uriOf(folder, 'deploy/shop.yaml');
@@ -99,7 +99,7 @@ test('published to a client that does not pull, and cleared', async (t) => {
   await editor.published(uri, ({ diagnostics }) => diagnostics.length === 0);
 });
 
-test('nothing in YAML that is no project’s, and in files of other names', async (t) => {
+test('unrelated or half-typed YAML and other file types get no findings', async (t) => {
   const folder = temporaryFolder(t, 'shop');
   const other = temporaryFolder(t);
   const editor = await startEditor(t, inMemory, { folders: [uriOf(folder), uriOf(other)] });
@@ -127,13 +127,13 @@ test('nothing in YAML that is no project’s, and in files of other names', asyn
   assert.deepEqual(editor.log, []);
 });
 
-test('a hover tells the rule', async (t) => {
+test('the hover on a manifest finding names its rule', async (t) => {
   const { editor, uri } = await opened(t, 'deploy/shop.yaml', deployment, 'yaml');
   const hover = await editor.hover(uri, rangeOf(deployment, cookie).start);
   assert.match((hover!.contents as MarkupContent).value, /cluster-secrets/);
 });
 
-test('comments turn them off, where such a file can have one', async (t) => {
+test('suppression comments are inserted correctly in YAML, vm.args and Dockerfiles', async (t) => {
   const line = `Disable ${secrets} for this line`;
   const above = `# netsplit:disable-for-next-line ${secrets}\n`;
   const yaml = await opened(t, 'deploy/shop.yaml', deployment, 'yaml');
@@ -150,7 +150,7 @@ test('comments turn them off, where such a file can have one', async (t) => {
   assert.equal(await applied(docker, `Disable ${secrets} for this file`), image.replace('FROM', `${file}FROM`));
 });
 
-test('a change of the code changes what is said about a manifest, and the other way round', async (t) => {
+test("editing code updates a manifest's findings, and vice versa", async (t) => {
   const folder = temporaryFolder(t);
   const named = 'export RELEASE_NODE=shop@$POD_IP\n';
   const start = 'defmodule Shop.Cluster do\n  def start, do: :ra_system.start_default()\nend\n';
@@ -186,7 +186,7 @@ test('a change of the code changes what is said about a manifest, and the other 
   assert.deepEqual(await codes(code), []);
 });
 
-test('the workspace shows them, and clients are told which documents to send', async (t) => {
+test('workspace diagnostics include manifests, and the server registers its document selector', async (t) => {
   const folder = temporaryFolder(t, 'shop');
   write(folder, { 'deploy/shop.yaml': deployment, 'test/shop.yaml': deployment });
   const editor = await startEditor(t, inMemory, { folders: [uriOf(folder)], settings: { workspaceDiagnostics: 'all' } });

@@ -1,4 +1,4 @@
-/** The server keeps to the protocol whatever a client sends. */
+/** Tests that the server conforms to LSP, also on invalid requests. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import {
@@ -29,21 +29,21 @@ test('requests before initialize and unknown methods are answered with errors', 
 });
 
 for (const transport of [stdio, nodeIpc]) {
-  test(`exit without shutdown ends with 1 (${transport.name})`, async (t) => {
+  test(`exit without shutdown has exit code 1 (${transport.name})`, async (t) => {
     const editor = await startEditor(t, transport);
     await editor.connection.sendNotification('exit');
     assert.equal(await editor.server.ended, 1);
   });
 }
 
-test('the server ends when its input does', async (t) => {
+test('the server exits when stdin closes', async (t) => {
   const editor = await startEditor(t, stdio);
   editor.server.writer.end();
   assert.equal(await editor.server.ended, 1);
 });
 
 for (const transport of [stdio, worker]) {
-  test(`a cancelled request is answered as cancelled, and the next one as ever (${transport.name})`, async (t) => {
+  test(`a cancelled request fails with RequestCancelled, and the next one succeeds (${transport.name})`, async (t) => {
     const editor = await startEditor(t, transport);
     const uri = uriOf(temporaryFolder(t), 'a.ex');
     await editor.open(uri, election);
@@ -55,7 +55,7 @@ for (const transport of [stdio, worker]) {
   });
 }
 
-test('documents that are not open, odd positions, options and folders do no harm', async (t) => {
+test('the server tolerates unopened documents, out-of-range positions, foreign options and malformed text', async (t) => {
   const editor = await startEditor(t, stdio, { initializationOptions: ['of', 'another', 'server'] });
   const uri = uriOf(temporaryFolder(t), 'a.ex');
   assert.deepEqual(await editor.diagnostics(uri), []);

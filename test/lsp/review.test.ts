@@ -1,4 +1,4 @@
-/** The review of a project, as an editor asks for it. */
+/** Tests the request by which the editor gets a project's cluster review. */
 import assert from 'node:assert/strict';
 import { cpSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
@@ -17,7 +17,7 @@ function inventory(t: TestContext): string {
 }
 
 for (const transport of [inMemory, worker]) {
-  test(`the project of any of its files, with each place (${transport.name})`, async (t) => {
+  test(`a review requested for one file covers its project, with locations (${transport.name})`, async (t) => {
     const folder = inventory(t);
     const editor = await startEditor(t, transport, { folders: [uriOf(folder)] });
     const review = await reviewOf(editor, uriOf(folder, 'lib/inventory/leader.ex'));
@@ -30,7 +30,7 @@ for (const transport of [inMemory, worker]) {
   });
 }
 
-test('it sees what is not saved yet', async (t) => {
+test('the review includes unsaved documents', async (t) => {
   const folder = inventory(t);
   const editor = await startEditor(t, inMemory, { folders: [uriOf(folder)] });
   const uri = uriOf(folder, 'lib/inventory/gateways.ex');
@@ -43,14 +43,14 @@ test('it sees what is not saved yet', async (t) => {
   ]);
 });
 
-test('why there is none', async (t) => {
+test('the review request reports tooLarge or noProject when it cannot review', async (t) => {
   const folder = inventory(t);
   const editor = await startEditor(t, inMemory, { folders: [uriOf(folder)], settings: { maxFiles: 3 } });
   assert.deepEqual(await reviewOf(editor, uriOf(folder, 'mix.exs')), { none: 'tooLarge' });
   assert.deepEqual(await reviewOf(editor, uriOf(temporaryFolder(t), 'a.ex')), { none: 'noProject' });
 });
 
-test('it names a file that is too large to read, and follows the configuration', async (t) => {
+test('the review lists a file that is too large to read, and respects the configuration', async (t) => {
   const folder = temporaryFolder(t);
   writeFileSync(path.join(folder, 'mix.exs'), 'defmodule App.MixProject do\n  use Mix.Project\n  def project, do: [app: :app]\nend\n');
   writeFileSync(path.join(folder, '.netsplit.json'), '{ "cluster": true }');

@@ -1,4 +1,4 @@
-/** Much at once, and the world changing meanwhile: what is shown in the end is what is there in the end. */
+/** Tests that diagnostics converge to the final state under heavy load and concurrent changes. */
 import assert from 'node:assert/strict';
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
@@ -12,7 +12,7 @@ import { stdio, worker } from './transports';
 const top = { start: { line: 0, character: 0 }, end: { line: 0, character: 0 } };
 const isError = ({ type }: { readonly type: number }): boolean => type === 1;
 
-/** The text with a module name of its own. */
+/** Makes the module name unique by appending `i`. */
 const numbered = (text: string, i: number): string => text.replace('Shop.Election', `Shop.Election${i}`);
 
 for (const [name, transport, capabilities] of [
@@ -20,7 +20,7 @@ for (const [name, transport, capabilities] of [
   ['pulled from a worker', worker, pulls],
   ['published', stdio, isPublishedTo],
 ] as const) {
-  test(`200 files are opened at once and changed: each shows what its last text says (${name})`, async (t) => {
+  test(`200 files opened and changed at once get the diagnostics of their latest text (${name})`, async (t) => {
     const folder = temporaryFolder(t, 'shop');
     const editor = await startEditor(t, transport, { capabilities, folders: [uriOf(folder)] });
     const files = Array.from({ length: 200 }, (_, i) => ({ i, uri: uriOf(folder, `lib/shop/election_${i}.ex`) }));
@@ -29,7 +29,7 @@ for (const [name, transport, capabilities] of [
       await editor.open(uri, numbered(i % 2 === 0 ? election : mended, i));
       if (capabilities === pulls) earlier.push(editor.pull(uri));
     }
-    // What was wrong is mended, and what was right no longer is.
+    // Swap the texts: faulty files become correct, and correct ones faulty.
     for (const { i, uri } of files) await editor.change(uri, numbered(i % 2 === 0 ? mended : election, i));
     for (const { i, uri } of files) {
       const diagnostics =
@@ -47,14 +47,14 @@ for (const [name, transport, capabilities] of [
   });
 }
 
-test('typing in several files at once: nothing published is older than what was published before, and the last is right', async (t) => {
+test('typing in several files at once: published versions never go backwards, and the last is correct', async (t) => {
   const folder = temporaryFolder(t);
   const editor = await startEditor(t, stdio, { capabilities: isPublishedTo, folders: [uriOf(folder)] });
   const uris = Array.from({ length: 5 }, (_, i) => uriOf(folder, `election_${i}.ex`));
   for (const uri of uris) await editor.open(uri, election);
   for (let round = 0; round < 30; round++) {
     for (const uri of uris) await editor.change(uri, round % 2 === 0 ? '#' : '\n', top);
-    // The server gets to linting between the bursts.
+    // A round trip gives the server time to lint between bursts.
     if (round % 10 === 9) await editor.codeActions(uris[0] ?? '', top);
   }
   for (const uri of uris) await editor.change(uri, mended);
@@ -70,7 +70,7 @@ test('typing in several files at once: nothing published is older than what was 
   assert.equal(await editor.shutdown(), 0);
 });
 
-test('a file of 2 MiB is linted to its end; beyond, what was shown goes, and comes back with the text that is smaller', async (t) => {
+test('a 2 MiB file is linted in full, loses its findings above the limit, and regains them below it', async (t) => {
   const editor = await startEditor(t, inMemory, { capabilities: isPublishedTo });
   const uri = uriOf(temporaryFolder(t), 'data.ex');
   const line = `# ${'x'.repeat(125)}\n`;
@@ -89,7 +89,7 @@ test('a file of 2 MiB is linted to its end; beyond, what was shown goes, and com
   assert.equal((await editor.published(uri, ({ version }) => version === 3)).diagnostics.length, 2);
 });
 
-test('a folder is deleted while it is read and linted: every request is answered, and open documents go on', async (t) => {
+test('deleting a folder during linting leaves no request unanswered, and open documents keep working', async (t) => {
   const folder = temporaryFolder(t, 'shop');
   for (let i = 0; i < 300; i++) writeFileSync(path.join(folder, `lib/copy_${i}.ex`), numbered(election, i));
   const editor = await startEditor(t, stdio, { folders: [uriOf(folder)], settings: { workspaceDiagnostics: 'all' } });
@@ -125,7 +125,7 @@ test('a folder is deleted while it is read and linted: every request is answered
   assert.equal(await editor.shutdown(), 0);
 });
 
-test('a folder leaves the workspace while its files are linted: they are no longer shown, and the other folder is', async (t) => {
+test("removing a workspace folder during linting clears only that folder's findings", async (t) => {
   const [leaving, staying] = [temporaryFolder(t, 'shop'), temporaryFolder(t, 'shop')];
   for (let i = 0; i < 100; i++) writeFileSync(path.join(leaving, `lib/copy_${i}.ex`), numbered(election, i));
   const folders = [uriOf(leaving), uriOf(staying)];
@@ -148,7 +148,7 @@ test('a folder leaves the workspace while its files are linted: they are no long
   assert.deepEqual(editor.log.filter(isError), []);
 });
 
-test('an untitled document has everything that a file has', async (t) => {
+test('an untitled document gets diagnostics, hovers and fixes', async (t) => {
   const editor = await startEditor(t, inMemory);
   const uri = 'untitled:Untitled-1';
   await editor.open(uri, election);
@@ -160,7 +160,7 @@ test('an untitled document has everything that a file has', async (t) => {
   assert.deepEqual(await editor.diagnostics(uri), []);
 });
 
-test('a configuration that nobody can have meant is shown as wrong, and the last good one holds', async (t) => {
+test('a malformed configuration is reported, and the last valid one stays in effect', async (t) => {
   const folder = temporaryFolder(t, 'shop');
   const file = path.join(folder, '.netsplit.json');
   writeFileSync(file, JSON.stringify({ rules: { [quorum]: 'hint' } }));
@@ -189,7 +189,7 @@ test('a configuration that nobody can have meant is shown as wrong, and the last
   assert.deepEqual(editor.log.filter(isError), []);
 });
 
-test('project files that cannot be read as what they are called do no harm', async (t) => {
+test('malformed project files cause no errors and do not block linting', async (t) => {
   const folder = temporaryFolder(t, 'shop');
   const write = (name: string, text: string | Buffer): void => {
     mkdirSync(path.dirname(path.join(folder, name)), { recursive: true });

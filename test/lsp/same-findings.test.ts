@@ -1,4 +1,4 @@
-/** An editor shows what CI reports, however a folder is laid out. */
+/** Tests that the language server and the CLI report the same findings for unusual folder layouts. */
 import assert from 'node:assert/strict';
 import { symlinkSync } from 'node:fs';
 import path from 'node:path';
@@ -38,7 +38,7 @@ async function inTerminal(cwd: string): Promise<readonly string[]> {
     .sort();
 }
 
-test('projects in projects, ignored and linked folders, and configurations at every level', async (t) => {
+test('the server and the CLI agree on nested projects, ignored and symlinked folders, and nested configurations', async (t) => {
   const cwd = directory(t, {
     '.gitignore': 'generated/\nLOCAL.ex\n/app/inner\n',
     '.netsplit.json': level('hint'),
@@ -80,7 +80,7 @@ test('projects in projects, ignored and linked folders, and configurations at ev
   );
 });
 
-test('a folder that the repository around it ignores is linted when it is opened', async (t) => {
+test('a git-ignored folder is linted when it is opened directly', async (t) => {
   const cwd = directory(t, { '.gitignore': 'scratch/\n', 'scratch/mix.exs': mix, 'scratch/lib/a.ex': elapsed });
   const opened = path.join(cwd, 'scratch');
   const found = await inTerminal(opened);

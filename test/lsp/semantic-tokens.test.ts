@@ -1,4 +1,4 @@
-/** Semantic tokens: answered when asked for, never announced. */
+/** Tests semantic tokens, which the server provides on request but does not advertise as a capability. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import type { SemanticTokens } from 'vscode-languageserver';
@@ -45,7 +45,7 @@ for (const transport of [inMemory, worker]) {
   });
 }
 
-test('an editor that supports semantic tokens is not offered any', async (t) => {
+test('the server does not advertise semantic tokens, even to a client that supports them', async (t) => {
   const semanticTokens = {
     dynamicRegistration: true,
     requests: { full: true },

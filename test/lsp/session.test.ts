@@ -1,4 +1,4 @@
-/** One session as a user has it, over every way to talk to the built server. */
+/** Runs one typical editing session against the built server over each transport. */
 import assert from 'node:assert/strict';
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
@@ -11,7 +11,7 @@ import { nodeIpc, plainStdio, socket, worker } from './transports';
 const { version } = JSON.parse(readFileSync('package.json', 'utf8')) as { readonly version: string };
 
 for (const transport of [plainStdio, nodeIpc, socket, worker]) {
-  test(`a session over ${transport.name}`, async (t) => {
+  test(`diagnostics, hovers, fixes and shutdown work over ${transport.name}`, async (t) => {
     const folder = temporaryFolder(t, 'shop');
     const editor = await startEditor(t, transport, {
       folders: [uriOf(folder)],
@@ -80,7 +80,7 @@ for (const transport of [plainStdio, nodeIpc, socket, worker]) {
     assert.equal(more.length, 0);
     assert.equal(textAt(editor.textOf(uri), left?.range ?? assert.fail()), 'length(acks) >= div(length(replicas), 2)');
 
-    // A safe fix is preferred, and applied with all others; a quorum is left to a person.
+    // A safe fix is preferred and part of `source.fixAll`. The quorum fix needs review, so it is not applied.
     const before = editor.textOf(uri);
     await editor.change(uri, before + timing);
     const [safe] = await editor.codeActions(uri, rangeOf(editor.textOf(uri), '- started'));
@@ -92,7 +92,7 @@ for (const transport of [plainStdio, nodeIpc, socket, worker]) {
     await editor.change(uri, mended);
     assert.deepEqual(await editor.diagnostics(uri), []);
 
-    // The project tells which OTP it runs on, and there the finding weighs more.
+    // The severity rises once .tool-versions shows that the project runs on OTP 27.
     const checkout = uriOf(folder, 'lib/shop/checkout.ex');
     await editor.open(
       checkout,

@@ -5,5 +5,5 @@ import { loadBundle } from '../../cli/src/process/bytecode';
 
 const flags = process.argv.splice(2, process.argv.indexOf('--stdio') - 2);
 loadBundle(path.resolve('dist/server.js'))();
-// Not before: V8 refuses bytecode that was written under other flags.
+// Set the flags only after loading, because V8 rejects bytecode that was cached under other flags.
 for (const flag of flags) setFlagsFromString(flag);

@@ -1,4 +1,4 @@
-/** What a status bar is told about a file. */
+/** Tests the file status request, which feeds the editor's status bar. */
 import assert from 'node:assert/strict';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
@@ -12,7 +12,7 @@ import { worker } from './transports';
 const statusOf = (editor: Editor, uri: string) => editor.connection.sendRequest(fileStatus, { uri }) as Promise<FileStatus>;
 
 for (const transport of [inMemory, worker]) {
-  test(`the configuration that holds, its errors, and how long the text took (${transport.name})`, async (t) => {
+  test(`the file status has the active configuration, its error count and the lint duration (${transport.name})`, async (t) => {
     const folder = temporaryFolder(t, 'shop');
     const editor = await startEditor(t, transport, { folders: [uriOf(folder)] });
     const uri = uriOf(folder, 'lib/shop/election.ex');
@@ -38,7 +38,7 @@ for (const transport of [inMemory, worker]) {
   });
 }
 
-test('why a file has no findings', async (t) => {
+test('the file status gives the reason why a file is not linted', async (t) => {
   const folder = temporaryFolder(t, 'shop');
   const editor = await startEditor(t, inMemory, { folders: [uriOf(folder)], settings: {} });
   writeFileSync(path.join(folder, '.netsplit.json'), '{ "exclude": ["lib/old/**"] }');
@@ -54,7 +54,7 @@ test('why a file has no findings', async (t) => {
   assert.equal(await notLinted('lib/a.ex'), 'off');
 });
 
-test('a project with too many files is known as one', async (t) => {
+test('the file status flags a project that exceeds maxFiles', async (t) => {
   const folder = temporaryFolder(t, 'shop');
   const editor = await startEditor(t, inMemory, { folders: [uriOf(folder)], settings: { maxFiles: 2 } });
   const uri = uriOf(folder, 'lib/shop/election.ex');
@@ -63,7 +63,7 @@ test('a project with too many files is known as one', async (t) => {
   assert.equal((await statusOf(editor, uri)).projectTooLarge, true);
 });
 
-test('a syntax error is in the status, and is no diagnostic', async (t) => {
+test('a syntax error appears in the file status, not as a diagnostic', async (t) => {
   const folder = temporaryFolder(t, 'shop');
   const editor = await startEditor(t, inMemory, { folders: [uriOf(folder)] });
   const uri = uriOf(folder, 'lib/vote.ex');

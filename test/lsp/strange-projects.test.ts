@@ -1,4 +1,4 @@
-/** Projects that somebody else made, who may mean harm or just be careless: nothing hangs, and nothing outside of them is read. */
+/** Tests malicious or careless projects: the server must not hang or read outside them. */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { cpSync, mkdirSync, rmSync, symlinkSync } from 'node:fs';
@@ -11,7 +11,7 @@ import { stdio } from './transports';
 
 const isWindows = process.platform === 'win32';
 
-test('devices and pipes are not read, whatever they are called', { skip: isWindows, timeout: 60_000 }, async (t) => {
+test('project files that are symlinks to devices or pipes do not hang the server', { skip: isWindows, timeout: 60_000 }, async (t) => {
   for (const endless of ['/dev/zero', 'pipe']) {
     const folder = temporaryFolder(t, 'shop');
     execFileSync('mkfifo', [path.join(folder, 'pipe')]);

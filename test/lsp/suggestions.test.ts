@@ -26,7 +26,7 @@ const modern = {
   },
 };
 
-/** A file of a project that shows no sign of a cluster. */
+/** Opens `lib/prices.ex`, with `text` if given, in a project that shows no sign of a cluster. */
 async function opened(t: TestContext, text: string | undefined, capabilities = pulls, files: Record<string, string> = {}) {
   const folder = temporaryFolder(t, 'no-cluster');
   for (const [name, content] of Object.entries(files)) writeFileSync(path.join(folder, name), content);
@@ -41,7 +41,7 @@ async function opened(t: TestContext, text: string | undefined, capabilities = p
 const changesOf = (action: CodeAction | undefined) => JSON.parse(JSON.stringify(action?.edit?.documentChanges));
 const applied = (text: string, edits: never[]) => TextDocument.applyEdits(TextDocument.create('', '', 0, text), edits);
 
-/** The key has what a snippet would take for a variable, a tab stop and an escape. */
+/** The key contains text that snippet syntax would read as a variable, a tab stop and an escape. */
 const counter = `defmodule Counter do
   def decrement(id) do
     value = Storage.get("$HOME \${1} \\\\ #{id}")
@@ -74,7 +74,7 @@ test('a snippet edit has a tab stop, and expands to the text that other clients 
   assert.equal(applied(counter, edits), plain.editor.textOf(plain.uri));
 });
 
-test('beside a tab stop every edit of the document is a snippet of whole lines', async (t) => {
+test('if one edit has a tab stop, all edits of the document are snippets that start at column 0', async (t) => {
   const { actionsOn } = await opened(t, shapesProject['lib/peers.ex'], modern);
   const [{ edits }] = changesOf((await actionsOn('Process.alive?'))[0]);
   assert.deepEqual(
@@ -86,7 +86,7 @@ test('beside a tab stop every edit of the document is a snippet of whole lines',
   );
 });
 
-test('a caveat is in the hover, and follows the edit as a message', async (t) => {
+test('a caveat is shown in the hover, and as a message after the edit', async (t) => {
   const text = shapesProject['lib/events.ex'] ?? '';
   const { editor, uri, actionsOn } = await opened(t, text);
   const caveat = 'Its default scope has to be running.';
@@ -99,7 +99,7 @@ test('a caveat is in the hover, and follows the edit as a message', async (t) =>
   await assert.rejects(editor.connection.sendRequest('workspace/executeCommand', { command: action?.command?.command }), /with a text/);
 });
 
-test('a hover has one suggestion a line, and each link names an entry of the light bulb', async (t) => {
+test('each suggestion link in a hover has its own line and matches a code action', async (t) => {
   const editor = await startEditor(t, inMemory, { initializationOptions: { commandLinks: true } });
   const uri = uriOf(temporaryFolder(t), 'counter.ex');
   await editor.open(uri, counter);
@@ -113,7 +113,7 @@ test('a hover has one suggestion a line, and each link names an entry of the lig
   );
 });
 
-test('a caveat that suggestions share stands once in the hover, and follows each edit whole', async (t) => {
+test('a caveat shared by several suggestions appears once in the hover, but with each of their edits', async (t) => {
   const { editor, uri, actionsOn } = await opened(t, standby);
   const [{ range } = assert.fail('no finding')] = await editor.diagnostics(uri);
   const { value } = (await editor.hover(uri, range.start))!.contents as MarkupContent;
@@ -124,7 +124,7 @@ test('a caveat that suggestions share stands once in the hover, and follows each
   for (const sentence of sentences) assert.equal(value.replaceAll('`', '').split(sentence).length, 2, `${sentence}\n${value}`);
 });
 
-test('a suggestion is laid out for the line length in .formatter.exs', async (t) => {
+test('a suggestion is formatted for the line length in .formatter.exs', async (t) => {
   const { editor, uri, actionsOn } = await opened(t, counter, pulls, {
     '.formatter.exs': '[\n  # line_length: 200,\n  line_length: 60\n]\n',
   });
@@ -157,7 +157,7 @@ test('with PostgreSQL, the wizard comes before the template of an election', asy
   assert.equal((await firstAction(t, standby, pulls, { 'mix.exs': mix })).title, 'Design this…');
 });
 
-test('a finding without an edit leads first to the corrected example', async (t) => {
+test('the first action of a finding without an edit opens the corrected example', async (t) => {
   const { title, command } = await firstAction(t, 'defmodule A do\n  def evict(node), do: Node.disconnect(node)\nend\n');
   assert.deepEqual([title, command?.arguments], ['Show how to fix this', ['node-disconnect-overlap', 'Evicting one node']]);
 });
@@ -165,7 +165,7 @@ test('a finding without an edit leads first to the corrected example', async (t)
 const declaration = async ({ actionsOn }: Awaited<ReturnType<typeof opened>>) =>
   (await actionsOn('System.schedulers_online')).find(({ title }) => title.startsWith('Declare a cluster'));
 
-test('declaring a cluster creates .netsplit.json, and raises the finding', async (t) => {
+test("declaring a cluster creates .netsplit.json and raises the finding's severity", async (t) => {
   const project = await opened(t, undefined, modern);
   const { editor, folder, uri } = project;
   const severities = async () => (await editor.diagnostics(uri)).map(({ severity }) => severity);
@@ -194,13 +194,13 @@ test('the last action turns the rule off for the project, before the configurati
   assert.deepEqual(await editor.diagnostics(uri), []);
 });
 
-test('a client that cannot create files is told what to set', async (t) => {
+test('for a client that cannot create files, the Declare a cluster title names the setting to add', async (t) => {
   const action = await declaration(await opened(t, undefined));
   assert.match(action?.title ?? '', /set "cluster": true in \.netsplit\.json/);
   assert.deepEqual(changesOf(action), []);
 });
 
-test('one cause is one diagnostic, and the light bulb of each related place has its own edit', async (t) => {
+test('findings with one cause form one diagnostic, and each related location has its own edit', async (t) => {
   const folder = temporaryFolder(t, 'no-cluster');
   for (const [name, content] of Object.entries(oneCause)) writeFileSync(path.join(folder, name), content);
   const editor = await startEditor(t, inMemory, { capabilities: modern, folders: [uriOf(folder)] });
@@ -212,7 +212,7 @@ test('one cause is one diagnostic, and the light bulb of each related place has 
   assert.deepEqual(action?.diagnostics, [diagnostic]);
   assert.match(applied(zones, changesOf(action)[0].edits), /Ledger,\n {6}\{South/);
 
-  // The rule finds the children by their places in the project, which a comment moves.
+  // Suppression must work although its comment shifts the positions by which the rule looks up the children.
   const actions = await editor.codeActions(uri, rangeOf(zones, 'South'), { only: ['quickfix'] });
   const [line, file] = actions.filter(({ title }) => title.startsWith('Disable'));
   assert.match(applied(zones, changesOf(line)[0].edits), /disable-for-next-line child-uses-later-sibling\n {6}\{South/);

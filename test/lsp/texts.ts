@@ -16,12 +16,12 @@ export const quorum = 'quorum-half-is-not-majority';
 export const wonByHalf = 'length(votes) >= div(length(members), 2)';
 export const writtenByHalf = 'length(acks) >= div(length(replicas), 2)';
 
-/** The text with its findings mended. */
+/** `election` with both findings fixed. */
 export const mended = election.replaceAll(', 2)', ', 2) + 1');
 
 export const elapsed = 'clock-wall-elapsed';
 
-/** One finding, which weighs more where the project runs on a later OTP. */
+/** Code with one finding, whose severity is higher if the project runs on a recent OTP. */
 export const timing = `defmodule Shop.Timing do
   def run(fun) do
     started = System.os_time(:millisecond)

@@ -1,4 +1,4 @@
-/** Ways to start the built server and to talk to it: a process over stdio, IPC or a socket, and a worker that has nothing but a browser's. */
+/** Transports that start the built server: a process over stdio, IPC or a socket, or a worker with only browser globals. */
 import assert from 'node:assert/strict';
 import { type ChildProcess, fork, spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -29,26 +29,26 @@ import {
 export interface Server {
   readonly reader: MessageReader;
   readonly writer: MessageWriter;
-  /** Its exit code, once it has ended; of a worker there is none. */
+  /** Resolves with the exit code, or null for a worker. */
   readonly ended: Promise<number | null>;
-  /** What it wrote to standard error. */
+  /** Returns the server's stderr so far. */
   errors(): string;
 }
 
 export interface Transport {
   readonly name: string;
-  /** It reads the disk by itself; else it asks the client for files. */
+  /** Whether the server reads the disk directly. If false, it requests files from the client. */
   readonly hasDisk: boolean;
-  /** Starts a server that ends with the test, whatever it is doing then. */
+  /** Starts a server that is stopped when the test ends. */
   start(t: Pick<TestContext, 'after'>): Promise<Server>;
 }
 
 const bundle = path.resolve('dist/server.js');
 
-/** The server is as short-lived as the test: what scripts/test.ts says of V8 holds for it, too. */
+/** Passes on the V8 flags that scripts/test.ts sets for short-lived processes. */
 const execArgv = process.execArgv.filter((flag) => /^--(?:wasm-|no-turbo-|interrupt-|invocation-)/.test(flag));
 
-/** A process that ends with the test, and its exit code. */
+/** Kills the child when the test ends. `ended` resolves with its exit code. */
 function owned<Child extends ChildProcess>(
   t: Pick<TestContext, 'after'>,
   child: Child,
@@ -63,7 +63,7 @@ function owned<Child extends ChildProcess>(
 }
 
 function processServer({ child, ended }: ReturnType<typeof owned>, reader: MessageReader, writer: MessageWriter): Server {
-  // A server may be killed between a header and its body. The reader would then set a timer again and again, and the test process never end.
+  // If the server is killed mid-message, the reader would re-arm this timer forever and keep the test process alive.
   if (reader instanceof ReadableStreamMessageReader) reader.partialMessageTimeout = 0;
   let stderr = '';
   child.stderr?.on('data', (chunk) => (stderr += chunk));
@@ -84,7 +84,7 @@ export const stdioOf = (bundle: string): Transport => stdioWith([...execArgv, bu
 /** The server as editors start it. */
 export const plainStdio = stdioOf(bundle);
 
-/** In a whole run of the tests it spares the server compiling its bundle, which is a quarter of a short session. */
+/** In a full test run, starts the server from cached bytecode: compiling the bundle takes a quarter of a short session. */
 export const stdio = process.env.NETSPLIT_TEST_BYTECODE
   ? stdioWith([path.resolve('out/test/lsp/start-server.cjs'), ...execArgv])
   : plainStdio;
@@ -116,7 +116,7 @@ export const socket: Transport = {
   },
 };
 
-/** What a Web Worker has of what the bundle could ask for, by name; everything else, `process` and `require` too, is not there. */
+/** The Web Worker globals that the bundle may use. All others, including `process` and `require`, are absent. */
 const browserGlobals = [
   'TextDecoder',
   'TextEncoder',

@@ -1,4 +1,4 @@
-/** The steps of docs/tutorial.md that happen in the editor. test/support/tutorial.ts follows those in the terminal. */
+/** Tests the editor steps of docs/tutorial.md. test/support/tutorial.ts runs its terminal steps. */
 import assert from 'node:assert/strict';
 import { cpSync, readFileSync } from 'node:fs';
 import test from 'node:test';
@@ -40,7 +40,7 @@ test("the tutorial's snippet completes in its file, and expands to the code that
   assert.equal(expand(first, file, typed).trimEnd(), quoted(/```elixir\n([\s\S]*?)\n```/));
 });
 
-test("the wizard finds the tutorial's use case, and allows copies only with a delay", () => {
+test("the wizard finds the tutorial's use case, and recommends a cache only if a delay is acceptable", () => {
   const { commands } = JSON.parse(readFileSync('package.json', 'utf8')).contributes;
   assert.equal(commands.find(({ title }: { title: string }) => title === quoted(/\*Netsplit: ([^*]+)\*/))?.command, 'netsplit.design');
   const [first] = offeredKinds(quoted(/type `(\w+)`/));

@@ -1,4 +1,4 @@
-/** Findings of files that are not open, where the user asks for them. */
+/** Tests workspace diagnostics, which cover files that are not open. */
 
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
@@ -28,14 +28,14 @@ import { stdio, worker } from './transports';
 const pullWorkspace = (editor: Editor, previousResultIds: PreviousResultId[] = [], token: CancellationToken = CancellationToken.None) =>
   editor.connection.sendRequest('workspace/diagnostic', { previousResultIds }, token) as Promise<WorkspaceDiagnosticReport>;
 
-/** The number of findings by file, or that they are as before. */
+/** Returns sorted pairs of a file and its number of findings, or 'unchanged'. */
 const summaryOf = (folder: string, { items }: WorkspaceDiagnosticReport) =>
   items.map((report) => [report.uri.replace(`${uriOf(folder)}/`, ''), report.kind === 'full' ? report.items.length : report.kind]).sort();
 
 const previousOf = ({ items }: WorkspaceDiagnosticReport): PreviousResultId[] =>
   items.map(({ uri, resultId }) => ({ uri, value: resultId ?? assert.fail() }));
 
-test('the workspace is offered only while the settings say so', async (t) => {
+test('workspace diagnostics are registered only when the setting enables them', async (t) => {
   const folder = temporaryFolder(t, 'shop');
   const editor = await startEditor(t, inMemory, { folders: [uriOf(folder)], settings: { workspaceDiagnostics: 'off' } });
   const offered = await editor.registered('textDocument/diagnostic');
@@ -48,7 +48,7 @@ test('the workspace is offered only while the settings say so', async (t) => {
 });
 
 for (const transport of [inMemory, worker]) {
-  test(`every file of every folder, as it is in the editor or on disk (${transport.name})`, async (t) => {
+  test(`a workspace pull covers every file, using the editor's text for open ones (${transport.name})`, async (t) => {
     const folder = temporaryFolder(t, 'shop');
     const editor = await startEditor(t, transport, { folders: [uriOf(folder)], settings: { workspaceDiagnostics: 'all' } });
     await editor.open(uriOf(folder, 'lib/shop/election.ex'), mended);
@@ -61,7 +61,7 @@ for (const transport of [inMemory, worker]) {
       ['mix.exs', 0],
     ]);
 
-    // Nothing is new: the answer waits for a change, and then says what it is.
+    // With nothing changed, the server holds the request until the next change.
     const pending = pullWorkspace(editor, previousOf(report));
     await editor.change(uriOf(folder, 'lib/shop/election.ex'), election);
     await editor.save(uriOf(folder, 'lib/shop/election.ex'));
@@ -98,7 +98,7 @@ test('closed files are checked again on save and not while typing, those with fi
   assert.match(after.items.map(({ uri }) => uri).join(), /updates\.ex.*prices\.ex/);
 });
 
-test('reports come in parts to a client that takes them so', async (t) => {
+test('workspace reports are streamed to a client that accepts partial results', async (t) => {
   const folder = temporaryFolder(t, 'shop');
   for (let i = 0; i < 50; i++) writeFileSync(path.join(folder, `lib/copy_${i}.ex`), election.replace('Election', `Election${i}`));
   const editor = await startEditor(t, inMemory, { folders: [uriOf(folder)], settings: { workspaceDiagnostics: 'all' } });
@@ -111,7 +111,7 @@ test('reports come in parts to a client that takes them so', async (t) => {
   assert.deepEqual([...parts, last.items.length], [20, 20, 15]);
 });
 
-test('only the projects with an open file, and no more files than are allowed', async (t) => {
+test('the open scope covers only projects with an open file, and maxFiles limits the pull', async (t) => {
   const [first, second] = [temporaryFolder(t, 'shop'), temporaryFolder(t, 'shop')];
   const editor = await startEditor(t, inMemory, { folders: [uriOf(first), uriOf(second)], settings: { workspaceDiagnostics: 'open' } });
   await editor.open(uriOf(second, 'lib/shop/election.ex'), election);
@@ -127,7 +127,7 @@ test('only the projects with an open file, and no more files than are allowed', 
   await editor.logged(/netsplit\.maxFiles/);
 });
 
-test('a file that is gone has no findings any more', async (t) => {
+test('a deleted file gets an empty report', async (t) => {
   const folder = temporaryFolder(t, 'shop');
   const editor = await startEditor(t, inMemory, { folders: [uriOf(folder)], settings: { workspaceDiagnostics: 'all' } });
   const report = await pullWorkspace(editor);
@@ -144,7 +144,7 @@ test('a file that is gone has no findings any more', async (t) => {
   );
 });
 
-test('a pull of the workspace that waits can be cancelled, and does not keep the server from ending', async (t) => {
+test('a pending workspace pull can be cancelled, and does not block shutdown', async (t) => {
   const folder = temporaryFolder(t, 'shop');
   const editor = await startEditor(t, stdio, { folders: [uriOf(folder)], settings: { workspaceDiagnostics: 'all' } });
   const report = await pullWorkspace(editor);
@@ -164,13 +164,13 @@ test('a client that kept only part of a cancelled pull gets the rest without a c
   const kept = previousOf(await pullWorkspace(editor)).filter(({ uri }) => !uri.endsWith('/election.ex'));
   assert.deepEqual(summaryOf(folder, await pullWorkspace(editor, kept)), [['lib/shop/election.ex', 2]]);
 
-  // A client that never keeps this result id is not answered in a loop.
+  // Repeating the same pull waits for a change, so a client that never stores this result id does not cause a busy loop.
   const pending = pullWorkspace(editor, kept);
   await editor.changeFiles([{ uri: uriOf(folder, 'lib/shop/clock.ex'), type: FileChangeType.Changed }]);
   assert.equal((await pending).items.length, 5);
 });
 
-/** Says that it shows progress, and keeps what it was told. */
+/** Starts an editor that supports progress, and records the progress notifications in `told`. */
 async function watchful(t: TestContext, folder: string, settings: unknown) {
   const capabilities = { ...pulls, window: { workDoneProgress: true } };
   const editor = await startEditor(t, inMemory, { folders: [uriOf(folder)], settings, capabilities });
@@ -187,13 +187,13 @@ async function watchful(t: TestContext, folder: string, settings: unknown) {
   return { editor, told, begun, lint };
 }
 
-/** Pulls as VS Code does once the workspace is offered. */
+/** Waits until the server registers workspace diagnostics and then pulls, as VS Code does. */
 async function pullWhenOffered(editor: Editor): Promise<WorkspaceDiagnosticReport> {
   while (!editor.registrations.some(({ registerOptions }) => registerOptions?.workspaceDiagnostics === true)) await editor.registeredNext();
   return pullWorkspace(editor);
 }
 
-test('the user asks for every file although the settings do not, and sees how far it has come', async (t) => {
+test('lintWorkspace lints every file with progress, even if workspace diagnostics are off', async (t) => {
   const folder = temporaryFolder(t, 'shop');
   for (let i = 0; i < 300; i++) writeFileSync(path.join(folder, `lib/copy_${i}.ex`), election.replace('Election', `Election${i}`));
   const { editor, told, begun, lint } = await watchful(t, folder, { workspaceDiagnostics: 'off' });
@@ -203,7 +203,7 @@ test('the user asks for every file although the settings do not, and sees how fa
   assert.equal(told[0]?.title, 'Netsplit: linting the workspace');
 });
 
-test('the user ends it, and is left alone until something changes', async (t) => {
+test('lintWorkspace can be cancelled, and the next change resumes linting', async (t) => {
   const folder = temporaryFolder(t, 'shop');
   for (let i = 0; i < 600; i++) writeFileSync(path.join(folder, `lib/copy_${i}.ex`), election.replace('Election', `Election${i}`));
   const { editor, begun, lint } = await watchful(t, folder, { workspaceDiagnostics: 'off' });
@@ -219,7 +219,7 @@ test('the user ends it, and is left alone until something changes', async (t) =>
   assert.equal((await pending).items.length, 605);
 });
 
-test('no more files than are allowed are linted when the user asks', async (t) => {
+test('lintWorkspace stops at maxFiles', async (t) => {
   const folder = temporaryFolder(t, 'shop');
   const { editor, lint } = await watchful(t, folder, { workspaceDiagnostics: 'off', maxFiles: 3 });
   const [summary] = await Promise.all([lint(), pullWhenOffered(editor)]);

@@ -1,4 +1,4 @@
-/** Pages of the extension as they were built, in Chromium without VS Code: their state is kept, and what they ask for is written down. */
+/** Opens the built webview pages in Chromium with a mock VS Code API, which persists their state and records their messages. */
 import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { afterEach } from 'node:test';
@@ -12,24 +12,24 @@ import type { RaceRequest } from '../../client/webview/race/messages';
 import { keepPicture, startBrowser } from '../e2e/host/browser';
 import themes from './themes.json';
 
-/** The themes whose variables were read off in VS Code. */
+/** The themes whose CSS variables were captured from VS Code. */
 export type ThemeName = keyof typeof themes;
 
 export const themeNames = Object.keys(themes) as ThemeName[];
 
 type Request = ToExtension | DiagnosisRequest | RaceRequest | DrillRequest | RunRequest;
 
-/** A page that is open. */
+/** An open webview page of any kind. */
 export interface DesignPage {
   readonly page: Page;
-  /** What the page asked of the extension. */
+  /** The messages that the page posted to the extension. */
   readonly said: readonly Request[];
-  /** Errors, and what the page's policy refused. */
+  /** Uncaught and console errors, including Content Security Policy violations. */
   readonly complaints: readonly string[];
   tell(message: ToPage | Readonly<Record<string, unknown>>): Promise<void>;
-  /** Chooses from a list with the keyboard. */
+  /** Opens the combobox `label` with the keyboard and clicks an option. */
   choose(label: string, choice: string): Promise<void>;
-  /** Waits until the page asked for this kind of thing, and returns it. */
+  /** Waits until the page has posted a message of this type, and returns the first one. */
   asked<Type extends Request['type']>(type: Type): Promise<Extract<Request, { type: Type }>>;
   reload(): Promise<void>;
   picture(name: string): Promise<void>;
@@ -41,13 +41,13 @@ export interface Opening {
   readonly theme?: ThemeName | 'none';
   readonly width?: number;
   readonly height?: number;
-  /** What VS Code kept of the page. */
+  /** The initial result of the webview's `getState()`. */
   readonly state?: unknown;
 }
 
 const address = 'https://page.test/';
 
-/** What VS Code gives a page. It keeps its state as VS Code does: over reloads. */
+/** Runs in the page and defines `acquireVsCodeApi`. State is kept in sessionStorage, so it survives reloads as in VS Code. */
 function acquire(state: unknown): void {
   const key = 'state';
   if (state !== null && sessionStorage.getItem(key) === null) sessionStorage.setItem(key, JSON.stringify(state));
@@ -77,16 +77,19 @@ function dress({
   document.addEventListener('DOMContentLoaded', put);
 }
 
-/** Keeps what is seen as a picture. */
+/** Saves a screenshot in `out/screenshots`. */
 export async function picture(page: Page, name: string): Promise<void> {
   await keepPicture(page, name.toLowerCase().replaceAll(' ', '-'));
 }
 
 const axeSource = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8');
 
-/** What axe finds, one line each. Forced colours are the system's: axe reads those of the page, so `contrast` is false then. */
+/**
+ * Returns axe's accessibility violations. Pass `contrast = false` under forced colours, where axe would read the page's colours instead of
+ * the system's.
+ */
 export async function violations(page: Page, contrast = true): Promise<readonly string[]> {
-  // The page's own policy keeps scripts out: this comes in past it, as a debugger does.
+  // The page's Content Security Policy blocks script tags, but not `evaluate`.
   if (!(await page.evaluate(() => 'axe' in window))) await page.evaluate(axeSource);
   const { violations: found } = (await page.evaluate(
     `axe.run(document, { resultTypes: ['violations'], rules: { 'color-contrast': { enabled: ${contrast} } } })`,
@@ -96,7 +99,7 @@ export async function violations(page: Page, contrast = true): Promise<readonly 
 
 let context: Promise<BrowserContext> | undefined;
 
-/** Its first page stays open and keeps the one renderer alive, which has then compiled the scripts for the pages that follow. */
+/** Keeps a blank page open, so that the single renderer process and its compiled scripts survive between tests. */
 async function startContext(): Promise<BrowserContext> {
   const started = await (await startBrowser(['--renderer-process-limit=1'])).newContext();
   started.setDefaultTimeout(60_000);
@@ -113,7 +116,7 @@ export async function closeBrowser(): Promise<void> {
   context = undefined;
 }
 
-/** A page with a session storage of its own, whose document is `html`. Every other address is refused but that of the page's script. */
+/** Creates a page with its own session storage that serves `html` and the webview script, and aborts all other requests. */
 async function newPage(html: string, { theme = 'Dark Modern', width = 1280, height = 900 }: Opening): Promise<Page> {
   context ??= startContext();
   const page = await (await context).newPage();

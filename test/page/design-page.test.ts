@@ -1,4 +1,4 @@
-/** The design page as it was built, used as a person does. */
+/** Tests the built design wizard page in a browser. */
 import assert from 'node:assert/strict';
 import test, { after } from 'node:test';
 import { isToExtension, type ProjectView } from '../../client/webview/messages';
@@ -28,7 +28,7 @@ async function overflow({ page }: DesignPage): Promise<{ readonly down: number; 
 
 const fiveNodes = { ...seats, runs: ['none'], held: 'moment', nodes: 5 };
 
-/** An editor in a window of 1280 × 800 with its side bar open. */
+/** The size of the editor area in a 1280 × 800 window with the side bar open. */
 const editor = { width: 915, height: 690 };
 
 const tabsOf = ({ page }: DesignPage) => page.getByRole('tablist', { name: 'Evaluation' }).getByRole('tab');
@@ -40,7 +40,7 @@ async function chooseKind({ page }: DesignPage, text: string): Promise<void> {
   await page.getByRole('option', { name: text }).click();
 }
 
-/** Gives the page these answers, and waits until it has taken them. */
+/** Posts the answers to the page and waits until the message is delivered. */
 async function show({ page }: DesignPage, answers: Situation): Promise<void> {
   await page.evaluate(
     (data) =>
@@ -56,7 +56,7 @@ function reportFor(answers: Situation, project: ProjectView = { dependencies: []
   return reportOf(decide(answers, situationOf(project)), { ...project, files: new Map(project.files) });
 }
 
-/** A text as the page shows it. */
+/** Normalizes text as the page renders it: no backticks, collapsed whitespace. */
 const shown = (text: string) => text.replaceAll('`', '').replace(/\s+/g, ' ').trim();
 
 function boxes({ page }: DesignPage, selector: string) {
@@ -90,7 +90,7 @@ for (const theme of themeNames) {
   });
 }
 
-test('with forced colours, shape still tells the picked option and the side that writes', async () => {
+test('with forced colours, the picked option and the side that accepts writes remain distinguishable', async () => {
   const page = await openPage({ theme: 'Light Modern', ...editor, state: { answers: fiveNodes } });
   await page.page.emulateMedia({ forcedColors: 'active' });
   const styleOf = (selector: string, property: string) =>
@@ -133,7 +133,7 @@ test('for every kind the first screen has at most 500 words, and shows decision,
   }
 });
 
-test('the shortlist is in the picture at its place on the axis, and no labels overlap, however narrow the editor', async () => {
+test('the trade-off plot positions each shortlisted option correctly, without overlapping labels down to 320 px', async () => {
   const page = await openPage();
   for (const width of [1280, 720, 320]) {
     await page.page.setViewportSize({ width, height: 800 });
@@ -159,7 +159,7 @@ test('the shortlist is in the picture at its place on the axis, and no labels ov
   }
 });
 
-test('the nodes are cut as the answers say: by count, voters, service, and not at all when there is one', async () => {
+test('the partition diagram reflects the node count, voters and external service, including a single node', async () => {
   const page = await openPage();
   const cases: readonly (readonly [Situation, text: RegExp, writing: number, failing: number])[] = [
     [
@@ -187,7 +187,7 @@ test('the nodes are cut as the answers say: by count, voters, service, and not a
   }
 });
 
-test('a question that is not asked can be answered, and the picture follows', async () => {
+test('assumed and optional questions can be answered, and the partition diagram updates', async () => {
   const page = await openPage({ state: { answers: seats } });
   await page.page.getByRole('button', { name: 'How many nodes will there be? Assumed: 3 nodes' }).click();
   await page.page.keyboard.press('Tab');
@@ -199,7 +199,7 @@ test('a question that is not asked can be answered, and the picture follows', as
   await page.page.getByRole('button', { name: 'Do people use it from several regions? Yes' }).waitFor();
 });
 
-test('another option is picked by keyboard or in the comparison; the page says so, acts on it, and offers the way back', async () => {
+test('another option can be picked by keyboard or in the comparison, is used by the buttons, and can be reverted', async () => {
   const page = await openPage({ state: { answers: fiveNodes } });
   const { keyboard } = page.page;
   const standing = page.page.locator('.standing');
@@ -237,12 +237,12 @@ test('another option is picked by keyboard or in the comparison; the page says s
   await openTab(page, 'Decision');
   await page.page.getByRole('radio', { name: 'Raft with :ra: ruled out' }).click();
   assert.match(await standing.innerText(), /^Not recommended: ruled out\./);
-  // Carts have this option too, and it is not the recommended one.
+  // Changing the use case must reset the pick, although Raft is also a (non-recommended) option for carts.
   await chooseKind(page, 'Shopping cart');
   assert.equal(await standing.innerText(), 'Recommended');
 });
 
-test('every text of the evaluation is on a tab, which the arrow keys reach, and every generated file can be read', async () => {
+test('the tabs contain the whole evaluation and every generated file, and work with the arrow keys', async () => {
   const textsOf = (value: unknown): readonly string[] =>
     typeof value === 'string' ? [value] : typeof value === 'object' && value !== null ? Object.values(value).flatMap(textsOf) : [];
   const page = await openPage({ width: 400 });
@@ -271,7 +271,7 @@ test('every text of the evaluation is on a tab, which the arrow keys reach, and 
   }
 });
 
-test('the field finds a kind by the words that people use', async () => {
+test('the use case field matches common search words', async () => {
   const page = await openPage();
   const field = page.page.getByRole('combobox', { name: 'What is it?' });
   const words = {
@@ -300,7 +300,7 @@ test('the field finds a kind by the words that people use', async () => {
   assert.equal(await field.inputValue(), second);
 });
 
-test('what it is gives the answer; each reply may change it, can be given with the keyboard, and can be taken back', async () => {
+test('choosing a use case gives a recommendation, and questions can be answered by keyboard and changed later', async () => {
   const page = await openPage();
   await headline(page).getByText('CAP Design Wizard').waitFor();
   assert.deepEqual(await violations(page.page), []);
@@ -315,13 +315,13 @@ test('what it is gives the answer; each reply may change it, can be given with t
     if (questions.length > 1) assert.equal(focused, questions.at(-1), 'the focus goes on to the next question');
     await open.focus();
     await keyboard.press('Tab');
-    // The last thing of a question is that nobody knows.
+    // Tab to "I do not know", the last control of each question.
     while (!(await page.page.evaluate(() => document.activeElement?.textContent?.includes('I do not know')))) await keyboard.press('Tab');
     await keyboard.press('Enter');
     assert.ok(questions.length <= 5, questions.join(' '));
   }
   assert.ok(questions.length > 0 && new Set(questions).size === questions.length);
-  // What nobody knows is assumed, and the page says what.
+  // Each skipped question shows the answer that is assumed.
   for (const question of questions) assert.match(await page.page.locator('.answered', { hasText: question }).innerText(), /Assumed: /);
 
   await page.page.locator('.answered', { hasText: 'What do you already run?' }).click();
@@ -333,7 +333,7 @@ test('what it is gives the answer; each reply may change it, can be given with t
   await page.page.locator('.answered', { hasText: 'No database or service' }).waitFor();
 });
 
-test('the empty page offers every use case, and the keyboard continues at the decision', async () => {
+test('the empty page lists every use case, and picking one moves the focus to the decision', async () => {
   const page = await openPage(editor);
   await page.page.getByText('Reading the project…').waitFor();
   await show(page, {});
@@ -345,7 +345,7 @@ test('the empty page offers every use case, and the keyboard continues at the de
   assert.equal(await page.page.locator('h1:focus').innerText(), shown(reportFor({ kind: 'cart' }).selected.sentence));
 });
 
-test('a number is read as people write it, and one that is none is named in its field', async () => {
+test('a number field accepts thousands separators and shows an error for invalid input', async () => {
   const page = await openPage({ state: { answers: { ...cart, nodes: 3 } } });
   await page.page.locator('.answered', { hasText: '3 nodes' }).click();
   const field = page.page.getByRole('textbox', { name: 'How many nodes will there be?' });
@@ -360,7 +360,7 @@ test('a number is read as people write it, and one that is none is named in its 
   await page.page.locator('.answered', { hasText: '1,200 nodes' }).waitFor();
 });
 
-test('the project answers for itself, and names the code; the buttons ask for what is shown', async () => {
+test('the project prefills answers and module names, and the buttons send the current answers', async () => {
   const page = await openPage({ state: { answers: { ...seats, nodes: 5 } } });
   await page.tell({ type: 'project', project: shop });
   await page.page.locator('.answered', { hasText: 'Postgres' }).waitFor();
@@ -385,7 +385,7 @@ test('the project answers for itself, and names the code; the buttons ask for wh
   for (const message of page.said) assert.ok(isToExtension(message));
 });
 
-test('after a reload the project’s answers hold, also before the extension has sent them again', async () => {
+test('answers inferred from the project survive a reload without being resent', async () => {
   const page = await openPage({ state: { answers: seats } });
   await page.tell({ type: 'project', project: { ...shop, dependencies: ['libcluster'] } });
   await headline(page).getByText('Raft').waitFor();
@@ -396,7 +396,7 @@ test('after a reload the project’s answers hold, also before the extension has
   assert.deepEqual(page.said.at(-1), { type: 'save', answers: { ...seats, app: 'shop', network: 'private', runs: ['none'] } });
 });
 
-test('in a narrow column the decision and its buttons are in view, and the notice of a reopened one goes with the next change', async () => {
+test('a narrow page keeps the decision and its buttons in view, and the next change clears the reopened notice', async () => {
   for (const theme of themeNames.slice(0, 2)) {
     const notice = '“Seat reservations” was saved as “Raft with :ra”. Today’s advice differs: Netsplit recommends “Postgres”.';
     const answers = { ...seats, runs: ['postgres'], network: 'private', option: 'ra' };
@@ -411,7 +411,7 @@ test('in a narrow column the decision and its buttons are in view, and the notic
   }
 });
 
-test('the page is as it was after a reload, also on a narrow screen; a damaged state begins anew', async () => {
+test('a narrow page is unchanged after a reload, and a corrupt saved state opens an empty wizard', async () => {
   const page = await openPage({ width: 600, state: { answers: seats } });
   await page.page.getByRole('textbox', { name: 'What do you call it?' }).fill('boxes at the opera');
   await page.page.getByText('Boxes at the opera', { exact: true }).waitFor();
@@ -428,7 +428,7 @@ test('the page is as it was after a reload, also on a narrow screen; a damaged s
   }
 });
 
-test('markup stays text, and messages that are none are not heard', async () => {
+test('markup in a name is escaped, and malformed messages are ignored', async () => {
   const markup = '<img src=x onerror="window.broken=1"><b>&lt;i&gt;</b>';
   const page = await openPage();
   await page.tell({ type: 'answers', answers: { kind: 'inventory', name: markup } });
@@ -448,7 +448,7 @@ test('markup stays text, and messages that are none are not heard', async () => 
     assert.equal(isToExtension(message), false, JSON.stringify(message));
 });
 
-test('a page that was kept with answers format 1 shows its class and the kept answers, and opens the other classes', async () => {
+test('a saved state in answers format 1 shows its current class and old answers, and opens the other classes', async () => {
   const classes = [
     { name: 'stock', kind: 'inventory' },
     { name: 'carts', kind: 'cart', conflicts: 'sets' },
@@ -460,7 +460,7 @@ test('a page that was kept with answers format 1 shows its class and the kept an
 });
 
 for (const theme of ['Light Modern', 'Dark Modern'] as const) {
-  test(`in ${theme} a page where nothing fits offers ways out, and a search without a match the general questions`, async () => {
+  test(`in ${theme} the page suggests alternatives when nothing fits, and the general questions when no use case matches`, async () => {
     const page = await openPage({ theme, ...editor });
     const button = (name: string) => page.page.getByRole('main').getByRole('button', { name });
     await show(page, { kind: 'lock', runs: ['embedded'], disks: false });
@@ -481,7 +481,7 @@ for (const theme of ['Light Modern', 'Dark Modern'] as const) {
   });
 }
 
-test('the CAP choice is in sight from the start, and changing it replaces a picked option', async () => {
+test('the CAP question is visible from the start, and changing its answer replaces a picked option', async () => {
   const design = await openPage({ theme: 'Light Modern', ...editor, state: { answers: { kind: 'state', option: 'khepri' } } });
   await design.page.getByRole('button', { name: /Assumed: Refuse, for consistency/ }).click();
   await design.page.getByRole('button', { name: /Go on, for availability/ }).click();

@@ -1,4 +1,4 @@
-/** The page of a diagnosis or an investigation as it was built, used as a person does. */
+/** Tests the built diagnosis and investigation page in a browser. */
 import assert from 'node:assert/strict';
 import test, { after } from 'node:test';
 import { isDiagnosisRequest, type ShownInvestigation, shownFormat } from '../../client/webview/diagnosis/messages';
@@ -91,7 +91,7 @@ test('the most likely cause is the headline, and the keyboard reaches its links,
   assert.deepEqual(opened.complaints, []);
 });
 
-test('without a cause it claims no health, and offers the probe', async () => {
+test('a diagnosis without a cause does not claim that the cluster is healthy, and offers the probe', async () => {
   const opened = await open(ofLog({ source: 'log', causes: [], unknown: [] }));
   assert.match(await opened.page.locator('header').innerText(), /No known cause found[\s\S]*does not show that the cluster is healthy/);
   await opened.page.getByRole('button', { name: 'Copy the probe' }).click();
@@ -99,14 +99,14 @@ test('without a cause it claims no health, and offers the probe', async () => {
   await opened.picture('diagnosis no cause');
 });
 
-test('where nothing was checked, it says so and not that the files agree', async () => {
+test('a diagnosis that checked nothing is labelled as such, and points to the probe', async () => {
   const checked = { isNothing: true, text: 'The files set none of the settings.' };
   const opened = await open(ofLog({ source: 'project', checked, causes: [], unknown: ['Run the script of `netsplit doctor --probe`.'] }));
   assert.match(String(await opened.page.locator('header').textContent()), /Nothing was checked\s*The files set none of the settings\. You/);
   await opened.page.getByText('Run the script of “Copy the probe”.').waitFor();
 });
 
-test('a symptom has the same page, with the project’s names or marked placeholders', async () => {
+test("a symptom's investigation uses the project's module names or marked placeholders", async () => {
   const leaders = symptoms.find(({ id }) => id === 'duplicate-leaders') ?? assert.fail();
   const opened = await open(shown(investigateSymptom(leaders, { ...shop, names: { 'MyApp.Singleton': 'Shop.Clock' } })));
   assert.equal(await opened.page.locator('.cause .command var').first().innerText(), 'YOUR_LEADER');
@@ -118,7 +118,7 @@ test('a symptom has the same page, with the project’s names or marked placehol
   assert.deepEqual(await violations(opened.page), []);
 });
 
-test('the drawing tells links apart by shape, and its labels do not collide, from 1 to 60 nodes', async () => {
+test('the node diagram distinguishes link states by shape, without overlapping labels, from 1 to 60 nodes', async () => {
   const opened = await open(ofLog(diagnosis), { width: 1000, height: 800 });
   const { page } = opened;
   const count = (selector: string) => page.locator(`.connections > svg ${selector}`).count();
@@ -162,7 +162,7 @@ test('the drawing tells links apart by shape, and its labels do not collide, fro
   }
 });
 
-test('log text stays text', async () => {
+test('markup in log text is escaped', async () => {
   const opened = await open(shown(investigateDiagnosis(withMarkup, markup[0], shop)), { width: 320 });
   const { page } = opened;
   await unfold(opened);

@@ -1,4 +1,4 @@
-/** The picture of a drill as the editor's page and as the HTML file, used as a person does. */
+/** Tests a drill's result in a browser, both as the editor's page and as the standalone HTML file. */
 import assert from 'node:assert/strict';
 import test, { after } from 'node:test';
 import type { Page } from 'playwright-core';
@@ -36,7 +36,7 @@ test('the markers match the steps, and the keyboard reaches every link and butto
   assert.deepEqual(complaints, []);
 });
 
-test('it says when the last run had no result, and survives a reload', async () => {
+test('the drill page notes that the last run had no result, and survives a reload', async () => {
   const { page, tell, reload } = await open(undefined);
   await tell({ type: 'drill', shown: { ...shown(twoLeaders()), outdated } });
   await page.getByRole('status').getByText(outdated).waitFor();
@@ -44,7 +44,7 @@ test('it says when the last run had no result, and survives a reload', async () 
   await page.getByRole('heading', { name: /Split brain/ }).waitFor();
 });
 
-test('what happened, the fix and the picture are on the first screen, in that order', async () => {
+test('the headline, the fix button and the timeline are on the first screen, in that order', async () => {
   const drawn = draw(twoLeaders());
   const cause = { rule: 'election-without-quorum', message: 'No quorum.', place: { path: 'lib/a.ex', line: 4 }, hasEdit: true };
   const failures = [{ ...drawn.failures[0], headline: 'Two leaders: a and b', possibleCauses: [cause] }];
@@ -91,7 +91,7 @@ test('a failure offers the assistant only in an editor with a chat', async () =>
   await button.waitFor({ state: 'detached' });
 });
 
-test('a drill that checked nothing offers to explore, unless it has', async () => {
+test('a drill that checked nothing offers to explore, unless it already explored', async () => {
   const survived = (more = {}) => ({ ...shown(twoLeaders()), item: '', picture: { ...draw(twoLeaders()), status: 'survived', ...more } });
   const { page, tell, asked } = await open(survived());
   const button = page.getByRole('button', { name: 'Explore the application' });
@@ -101,7 +101,7 @@ test('a drill that checked nothing offers to explore, unless it has', async () =
   await button.waitFor({ state: 'hidden' });
 });
 
-test('text from the application stays text, and long text fits a narrow page', async () => {
+test('text from the application is escaped, and long text fits a narrow page', async () => {
   const text = `"'><img src=x onerror=alert(1)>${'x'.repeat(200)}`;
   const place = { path: text, line: 1 };
   const { history, result } = storyOf(
@@ -144,7 +144,7 @@ test('at any width a span has at most one label, which stays inside it', async (
   }
 });
 
-test('the file has no script, loads nothing, follows the colour scheme, and is accessible', async () => {
+test('the HTML file has no scripts or external resources, follows the colour scheme, and is accessible', async () => {
   const page = await openStatic(htmlOf([twoLeaders(), staysSplit()].map((story) => draw(story))), { theme: 'none' });
   assert.equal(await page.locator('script, link, [src], [href]:not([href^="#"])').count(), 0);
   const backgrounds = new Set<string>();
@@ -165,7 +165,7 @@ for (const theme of themeNames) {
   });
 }
 
-test('a verdict stands above the failure, links its reasons, and is green only for a fix', async () => {
+test('a verification verdict links to its reasons, and is green only when fixed', async () => {
   const place = { path: 'lib/shop/election.ex', line: 31 };
   const cases = [
     ['fixed', 'good', 'Fixed: the drill failed before, and now passes.'],

@@ -1,4 +1,4 @@
-/** The pages share one look: a component has the same computed style on every page that shows it. */
+/** Tests that a component has the same computed style on every page that shows it. */
 import assert from 'node:assert/strict';
 import test, { after } from 'node:test';
 import type { Page } from 'playwright-core';
@@ -10,7 +10,7 @@ after(closeBrowser);
 const type = ['font-family', 'font-size', 'font-weight', 'line-height', 'color'];
 const box = ['padding', 'border-radius', 'border-left-width', 'background-color'];
 
-/** By selector: what is compared, and on how many of the seven pages it is found at least. */
+/** For each selector, the CSS properties to compare and the minimum number of sample pages that must contain it. */
 const parts: Readonly<Record<string, readonly [properties: readonly string[], pages: number]>> = {
   body: [[...type, 'background-color'], 8],
   'main.page': [['max-width', 'padding'], 8],
@@ -38,7 +38,7 @@ interface Found {
 }
 
 async function stylesOn(page: Page): Promise<readonly Found[]> {
-  // After a key, the focus has its ring.
+  // Press a key first, because the focus ring appears only after keyboard input.
   await page.keyboard.press('Shift');
   await page.locator('main :is(a, button)').first().focus();
   return page.evaluate(

@@ -1,4 +1,4 @@
-/** The page of a race as it was built, used as a person does. */
+/** Tests the built race result page in a browser. */
 import assert from 'node:assert/strict';
 import test, { after } from 'node:test';
 import { isRaceRequest } from '../../client/webview/race/messages';
@@ -35,7 +35,7 @@ test('each step is in the column of its call, and the keyboard reaches every but
   assert.deepEqual(complaints, []);
 });
 
-test('it offers to save only what is not saved and can be, says when the last run had no result, and survives a reload', async () => {
+test('Save is hidden for saved or unsavable races, and the outdated notice survives a reload', async () => {
   const { page, tell, reload } = await open(undefined);
   const { raceFile: _, ...unsavable } = failure;
   const save = page.getByRole('button', { name: 'Save as a race file' });
@@ -50,7 +50,7 @@ test('it offers to save only what is not saved and can be, says when the last ru
   assert.equal(await page.getByText('It cannot be saved').count(), 0);
 });
 
-test('the stale read and the write on it are marked, and information is not shown as a failure', async () => {
+test('the stale read and the dependent write are marked, and an info finding is not shown as a failure', async () => {
   const stale = { ...failure, line: 28, write: { path: 'lib/shop.ex', line: 29 } };
   const { page, tell, picture } = await open({ ...shown, failure: stale }, { width: 760, height: 620 });
   const marked = await page
@@ -87,7 +87,7 @@ const fix = {
   tried,
 };
 
-test('it has the remedy, then a proven fix with what was run or the edits that failed, and previews only a proven one', async () => {
+test('the page shows advice, rejected candidates or a proven fix, and previews only a proven fix', async () => {
   const { page, tell, asked, complaints } = await open(explained);
   const textOf = async (selector: string) => (await page.locator(selector).first().innerText()).replace(/\s+/g, ' ');
   const preview = page.getByRole('button', { name: 'Preview the edit' });
@@ -136,7 +136,7 @@ test('a crash shows where the process died and what the retry did', async () => 
   assert.deepEqual(complaints, []);
 });
 
-test('a pass replaces the failure with what it covered, and nothing else is green', async () => {
+test('a pass replaces the failure and lists its coverage, and other outcomes are not green', async () => {
   const { page, tell, reload, complaints } = await open(shown);
   const count = (selector: string) => page.locator(selector).count();
   await tell({ type: 'race', shown: passedRace });
@@ -161,7 +161,7 @@ test('a pass replaces the failure with what it covered, and nothing else is gree
   assert.deepEqual(complaints, []);
 });
 
-test('text from the application stays text, and long text keeps both columns on a narrow page', async () => {
+test('text from the application is escaped, and long text keeps both columns on a narrow page', async () => {
   const text = `<img src=x onerror=alert(1)>${'x'.repeat(200)}`;
   const steps = (['a', 'b'] as const).map((side) => ({ side, node: text, label: text, process: text, path: text, line: 1 }));
   const marked = { ...failure, message: text, calls: { a: text, b: text }, steps, differences: [text] };
@@ -175,7 +175,7 @@ test('text from the application stays text, and long text keeps both columns on 
 });
 
 for (const theme of themeNames) {
-  test(`it is accessible in ${theme}`, async () => {
+  test(`the race page is accessible in ${theme}`, async () => {
     const opened = await open({ ...explained, fix, outdated }, { theme, width: 760, height: 900 });
     assert.deepEqual(await violations(opened.page), []);
     await opened.picture(`race-${theme}`);
@@ -190,7 +190,7 @@ for (const theme of themeNames) {
   });
 }
 
-test('a test on two nodes has a column for each node, and offers a fix only if there is an edit', async () => {
+test('a two-node test failure has a column per node, and no Find a fix button without an edit', async () => {
   const steps = [
     { side: 'a', node: 'a', label: 'POST /codes writes the ETS table :codes', role: 'write' },
     { side: 'a', node: 'a', label: 'both nodes restart', isRestart: true },

@@ -20,7 +20,7 @@ for (const theme of themeNames) {
   });
 }
 
-test('the verdict, what to do and the picture are on the first screen, and the evidence is folded', async () => {
+test('the review starts with the verdict, has the partition diagram on the first screen, and collapses the evidence', async () => {
   const page = await openStatic(pageOf(inventory), { width: 1092, height: 700 });
   assert.match(await page.locator('h1').innerText(), /^Split brain/);
   assert.deepEqual(await page.getByRole('heading', { level: 2 }).allInnerTexts(), [
@@ -40,7 +40,7 @@ test('the verdict, what to do and the picture are on the first screen, and the e
   assert.equal(await page.locator('details[open]').count(), 0);
 });
 
-test('the evidence is unfolded with the keyboard, and places and rules are links', async () => {
+test('the evidence expands by keyboard, and locations and rules are links', async () => {
   const page = await openStatic(pageOf(inventory));
   await page.locator('#evidence > summary').press('Enter');
   const fold = page.locator('#evidence details.fold', { hasText: 'Custom leader elections and quorums' });
@@ -51,7 +51,7 @@ test('the evidence is unfolded with the keyboard, and places and rules are links
   assert.equal(await hrefOf('quorum-half-is-not-majority'), 'command:netsplit.explainRule?["quorum-half-is-not-majority"]');
 });
 
-test('it fits a narrow page', async () => {
+test('the review fits a narrow page', async () => {
   const page = await openStatic(pageOf(inventory), { width: 420 });
   await page.locator('details').evaluateAll((folds) => folds.map((fold) => fold.toggleAttribute('open', true)));
   const overflow = await page.evaluate(() => document.documentElement.scrollWidth - document.documentElement.clientWidth);
@@ -60,7 +60,7 @@ test('it fits a narrow page', async () => {
   await picture(page, 'review narrow');
 });
 
-test('names from the project stay text', async () => {
+test('markup in names from the project is escaped', async () => {
   const hostile = '<img src=x onerror="alert(1)">&\'"</style><script>1</script>[a](b)';
   const spot = { path: `lib/${hostile}.ex`, line: 1 };
   const point = { text: hostile, at: [spot], rule: hostile };
@@ -85,7 +85,7 @@ test('names from the project stay text', async () => {
   await page.getByRole('link', { name: spot.path }).first().waitFor();
 });
 
-test('each count unfolds to that many items, and each component leads to its code', async () => {
+test('each count expands to that many items, and a component links to its code', async () => {
   const page = await openStatic(pageOf(inventory));
   const folds = await page.locator('details.more', { has: page.locator('summary', { hasText: /^\d+ / }) }).all();
   assert.ok(folds.length > 1);
@@ -101,7 +101,7 @@ test('each count unfolds to that many items, and each component leads to its cod
 });
 
 for (const theme of themeNames) {
-  test(`how the nodes meet, and a command for each thing to check, in ${theme}`, async () => {
+  test(`the evidence shows cluster formation and how to run a check, accessibly, in ${theme}`, async () => {
     const page = await openStatic(pageOf(mesh), { theme, width: 1092, height: 1500 });
     for (const name of ['Evidence', 'How the nodes meet', 'Things to check']) await page.getByRole('heading', { name }).click();
     await page
@@ -116,7 +116,7 @@ for (const theme of themeNames) {
   });
 }
 
-test('a drill is started from its card, and a shell command is copied', async () => {
+test("an action card's link starts a drill or copies a shell command", async () => {
   const card = { title: 'Test', fix: 'Fix.', at: { path: 'lib/a.ex', line: 1 } };
   const actions = ['netsplit drill --explore', 'epmd -names'].map((command) => ({ ...card, command }));
   const page = await openStatic(pageOf({ ...inventory, actions }));

@@ -1,4 +1,4 @@
-/** One typical content for every page, to open them side by side. */
+/** Sample content for every kind of page, so that tests can compare them. */
 import { execFileSync } from 'node:child_process';
 import type { Page } from 'playwright-core';
 import { shownFormat as diagnosisFormat } from '../../client/webview/diagnosis/messages';

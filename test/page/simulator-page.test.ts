@@ -21,7 +21,7 @@ for (const theme of themeNames) {
   });
 }
 
-test('network, play button, verdict and timeline are seen at once, and no label is cut off, whatever the scenario', async () => {
+test('in every scenario the network, play button, verdict and timeline fit the screen, and no label is clipped', async () => {
   const page = await openPage(editor);
   for (const id of Object.keys(ways)) {
     const scenario = scenarioNamed(id)!;
@@ -51,7 +51,7 @@ test('network, play button, verdict and timeline are seen at once, and no label 
   }
 });
 
-test('another kind and way can be chosen, links be cut and healed, and clients ask', async () => {
+test('the user can change the use case and implementation, cut and heal links, and send client requests', async () => {
   const page = await openPage(editor);
   const button = (name: string | RegExp) => page.page.getByRole('button', { name });
   await page.choose('What is it?', 'Shopping cart');
@@ -97,7 +97,7 @@ for (const theme of themeNames) {
   });
 }
 
-test('a story is picked, and stays when the way changes', async () => {
+test('the selected fault stays selected when the use case or implementation changes', async () => {
   const page = await openPage(editor);
   await page.choose('What happens?', 'One-way cut');
   await page.page.getByText('Only Bob bought the last socks: the request (n1, 1.5 s) got no answer, but was applied.').waitFor();

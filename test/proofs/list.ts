@@ -1,4 +1,7 @@
-/** The proofs that exist. A batch is a Mix project with one race file or drill file, and each file in its `lib/proofs` is a proof. */
+/**
+ * Lists the proofs: modules that must fail in the lab before a rule's edit and pass after it. A batch is a Mix project with one race file
+ * or drill file, and each file in its `lib/proofs` is a proof.
+ */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 
@@ -9,9 +12,9 @@ export interface Proof {
   /** `RULE` or `RULE.FORM`: the name of its file, and of its race or invariant. */
   readonly name: string;
   readonly rule: string;
-  /** In the batch. */
+  /** The path relative to the batch's directory. */
   readonly file: string;
-  /** Parts of one failure that the lab reports before the edit. */
+  /** Substrings that must all occur in one failure that the lab reports before the edit. */
   readonly failure: readonly string[];
 }
 
@@ -32,7 +35,7 @@ export function batchesOf(suite: ProofSuite): readonly Batch[] {
   });
 }
 
-/** The commands that have a proof of this rule's edit, by rule. */
+/** Maps each rule id to the lab commands (`race`, `drill`) that prove its edit. */
 export function provingCommands(): ReadonlyMap<string, readonly Batch['command'][]> {
   const commands = new Map<string, readonly Batch['command'][]>();
   for (const { command, proofs } of [...batchesOf('ci'), ...batchesOf('hex')])

@@ -1,4 +1,4 @@
-/** Runs a batch of proofs: the lab shows each bug, the first edit of each finding is applied, and the lab then shows none. */
+/** Runs a batch of proofs: the lab must reproduce each bug, and must pass after each finding's first edit is applied. */
 
 import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
@@ -33,7 +33,7 @@ interface Finding {
   readonly suggestions?: readonly Offer[];
 }
 
-/** A race, or a drill. */
+/** The result of one race or drill in the JSON report. */
 interface Result {
   readonly name: string;
   readonly status: string;
@@ -49,10 +49,10 @@ interface Run {
   readonly histories: readonly DrillHistory[];
 }
 
-/** An edit may leave a finding for the rest of the remedy. */
+/** A file may need several edits, because one edit can leave a follow-up finding. */
 const mostEditsOfFile = 3;
 
-/** `root` is a copy of the batch, which this edits. */
+/** Runs the batch's proofs in `root`, a copy of the batch that is edited in place. */
 export async function prove(t: TestContext, batch: Batch, root: string, env: Env = {}): Promise<void> {
   const findings = await check(root);
   const unreported = batch.proofs.filter((proof) => !findings.some((finding) => isOf(proof, finding)));
@@ -90,7 +90,7 @@ async function run({ command }: Batch, root: string, env: Env): Promise<Run> {
   return { status, text, results: drills ?? scenarios, histories: drills ? JSON.parse(readFileSync(history, 'utf8')).drills : [] };
 }
 
-/** The failure that the proof names, from its race or from the drill that it shares. */
+/** Returns the text of the proof's expected failure, if it occurred in the proof's race or in the batch's shared drill. */
 function failureOf(proof: Proof, { command }: Batch, { results }: Run): string | undefined {
   const failures = results.filter(({ name }) => command === 'drill' || name === proof.name).flatMap((result) => result.failures);
   const texts = failures.map(({ message, differences = [], details = [] }) => [message, ...differences, ...details].join('\n'));
@@ -104,8 +104,8 @@ async function check(cwd: string): Promise<readonly Finding[]> {
 const isOf = (proof: Proof, { rule, path }: Finding): boolean => rule === proof.rule && [proof.file, 'lib/application.ex'].includes(path);
 
 /**
- * Applies the first entry of the light bulb to each proof's finding, and to those that an edit leaves for the rest, until nothing is reported.
- * Other rules that report from the start get no edit, so a cure is that of the proof's rule.
+ * Applies the first quick fix of each proof's finding and of any follow-up findings, until nothing is reported. Other rules' findings that
+ * exist from the start get no edit, so a pass is due to the proof's own rule.
  */
 async function applyFirstEdits({ proofs }: Batch, root: string, first: readonly Finding[]): Promise<void> {
   const keyOf = (finding: Finding) => `${finding.path}: ${finding.rule}`;
@@ -114,7 +114,7 @@ async function applyFirstEdits({ proofs }: Batch, root: string, first: readonly 
   for (let findings = first; findings.length > 0; findings = await check(root)) {
     const own = findings.filter((finding) => !foreign.has(keyOf(finding)));
     assert.ok(own.length > 0, `These are of no proof:\n${findings.map(keyOf).join('\n')}`);
-    // The positions of an edit hold only while its files are unchanged.
+    // Edit each file at most once per round, because an edit invalidates the positions of the others.
     const changed = new Set<string>();
     for (const finding of own) {
       const failure = (problem: string) => `${keyOf(finding)} ${problem}:\n${readFileSync(path.join(root, finding.path), 'utf8')}`;
@@ -132,7 +132,7 @@ async function applyFirstEdits({ proofs }: Batch, root: string, first: readonly 
   }
 }
 
-/** `check` does not show the edits that only the lab tries. */
+/** Returns the finding's first lab-only candidate, which `check` does not print. */
 async function labOfferFor(root: string, finding: Finding): Promise<Offer | undefined> {
   const opened = (await openEdited(root, new Map())) ?? assert.fail(`${root} is no project.`);
   const { linted, context } = await opened.lint(finding.path);
@@ -149,7 +149,7 @@ function apply(file: string, { edits }: Offer): void {
   writeFileSync(file, applyEdits(text, inOffsets));
 }
 
-/** `at_most_one` also holds where nobody leads during a cut. That is no cure: a node of the larger side must take over. */
+/** Asserts that the larger side of a cut has a leader, because `at_most_one` would also pass if nobody led. */
 function assertMajorityLeads({ drill, clusters }: DrillHistory): void {
   if (!drill.scenarios.includes('cut')) return;
   const led = new Set<string>();

@@ -1,4 +1,4 @@
-/** Rules with an edit that the lab's findings or drafts point to, and why they have no proof. */
+/** Explains why some rules have no proof, although they have an edit and lab findings or drafted files refer to them. */
 
 const discovery = 'The lab replaces discovery and reconnects the nodes itself.';
 

@@ -1,4 +1,4 @@
-/** The releases in this folder, and what each one promised. docs/contributing/README.md says how to add one. */
+/** Loads and checks the compatibility contract of each release in this folder. docs/contributing/README.md explains how to add one. */
 import assert from 'node:assert/strict';
 import { cpSync, existsSync, readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
@@ -9,16 +9,16 @@ import { directory, netsplit, read, write } from '../cli/netsplit';
 export interface Call {
   readonly args: string;
   readonly note?: string;
-  /** It starts nodes, so `test/lab` runs it. */
+  /** Whether the command starts nodes, in which case `test/lab` runs it. */
   readonly needsElixir?: boolean;
   /** Files to write first. */
   readonly write?: Readonly<Record<string, string>>;
   readonly input?: string;
-  /** Default: 0. */
+  /** The expected exit status. Default: 0. */
   readonly status?: number;
   /** A regular expression that standard output matches. */
   readonly says?: string;
-  /** One that it does not match. */
+  /** A regular expression that standard output must not match. */
   readonly never?: string;
   /** Fields of the JSON output as `fieldsOf` writes them, separated by spaces. */
   readonly fields?: string;
@@ -27,7 +27,7 @@ export interface Call {
 }
 
 export interface Contract {
-  /** By kind, separated by spaces. */
+  /** The release's public names, space-separated, by kind (such as "VS Code commands"). */
   readonly names: Readonly<Record<string, string>>;
   readonly calls: readonly Call[];
 }
@@ -55,7 +55,7 @@ export function fieldsOf(value: unknown, prefix = '', depth = Number.POSITIVE_IN
   return [`${prefix}:${typeof value}`, ...entries.flatMap(([key, item]) => fieldsOf(item, `${prefix}.${key}`, depth - 1))];
 }
 
-/** Those of the space-separated names that are not present. */
+/** Returns the space-separated `names` that are not in `present`. */
 export function missing(names: string, present: readonly string[]): readonly string[] {
   const known = new Set(present);
   return names.split(' ').filter((name) => !known.has(name));

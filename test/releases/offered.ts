@@ -1,4 +1,4 @@
-/** The names that the built product offers to scripts, settings and other programs, by kind. */
+/** Collects the built product's public names (commands, flags, settings, tools and so on), by kind. */
 import { existsSync, readFileSync } from 'node:fs';
 import type { TestContext } from 'node:test';
 import { Client } from '@modelcontextprotocol/sdk/client/index.js';

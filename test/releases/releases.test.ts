@@ -1,4 +1,4 @@
-/** What each release offered or stored still works. */
+/** Tests backward compatibility with each release's public names, command lines and stored files. */
 import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
@@ -8,10 +8,10 @@ import { netsplit, read } from '../cli/netsplit';
 import { check, contractOf, missing, projectOf, releases } from './contract';
 import { offeredNames } from './offered';
 
-test('every name that a release offered is still there', async (t) => {
+test('every public name of an earlier release still exists', async (t) => {
   const offered = await offeredNames(t);
   const names = Object.fromEntries(Object.entries(offered).map(([kind, list]) => [kind, [...new Set(list)].join(' ')]));
-  // The `names` of the next release's contract.
+  // Copy this file into `names` when writing the next release's contract.
   writeFileSync('out/test/release-names.json', `${JSON.stringify(names, null, 2)}\n`);
   assert.notEqual(releases.length, 0);
   const gone = releases.flatMap((release) =>
@@ -23,7 +23,7 @@ test('every name that a release offered is still there', async (t) => {
 });
 
 for (const release of releases) {
-  test(`the command lines of ${release}`, { concurrency: availableParallelism() }, async (t) => {
+  test(`the command lines of ${release} still work`, { concurrency: availableParallelism() }, async (t) => {
     await Promise.all(
       contractOf(release)
         .calls.filter((call) => !call.needsElixir)
@@ -33,7 +33,7 @@ for (const release of releases) {
 
   test(`the baseline of ${release} matches every finding, however its message is worded today`, async (t) => {
     const cwd = projectOf(t, release);
-    // A call of the contract tries the entries of a drill.
+    // Skip drill entries: one of the contract's `calls` tests them.
     const stored = JSON.parse(read(cwd, 'baseline.json')).findings.filter(({ rule }: { rule: string }) => !rule.startsWith('drill-'));
     assert.notEqual(stored.length, 0);
     await netsplit(['check', '--strict', '--write-baseline', 'today.json'], { cwd });

@@ -62,7 +62,7 @@ test('a restore brings back each value and counter, and fires no trigger', withS
   assert.equal(sql(`INSERT INTO "it's ""@%s" DEFAULT VALUES; SELECT max(count) FROM log`), '700000011');
 });
 
-test('ids tell tables apart, with AUTOINCREMENT or without, and a limited id stays', withSqlite, async (t) => {
+test('each table gets its own id range, with or without AUTOINCREMENT, and a constrained id still works', withSqlite, async (t) => {
   const { file, sql, rows } = await migrated(
     t,
     `CREATE TABLE schema_migrations (version INTEGER PRIMARY KEY); INSERT INTO schema_migrations VALUES (1);
@@ -80,7 +80,7 @@ test('ids tell tables apart, with AUTOINCREMENT or without, and a limited id sta
   assert.deepEqual(references?.sort(), ['item_id items', 'parent plain']);
 });
 
-test('what was created after the migrations is dropped, and created again', withSqlite, async (t) => {
+test('a restore drops or recreates schema objects that were created after the migrations', withSqlite, async (t) => {
   const { file, sql, rows } = await migrated(t, '');
   const empty = await file.snapshot();
   sql(`CREATE TABLE added (id INTEGER PRIMARY KEY AUTOINCREMENT, n); CREATE INDEX by_n ON added (n); CREATE VIEW shown AS SELECT n FROM added;
@@ -92,7 +92,7 @@ test('what was created after the migrations is dropped, and created again', with
   assert.deepEqual([file.created, await rows(), sql('SELECT * FROM shown')], [[{ schema: 'main', table: 'added' }], before, '2']);
 });
 
-test('a full-text index is restored or rebuilt, and one without rows is not compared', withSqlite, async (t) => {
+test('a full-text index is restored or rebuilt, and a contentless one is not compared', withSqlite, async (t) => {
   const { file, sql, rows } = await migrated(
     t,
     `CREATE TABLE posts (slug TEXT PRIMARY KEY, body); CREATE VIRTUAL TABLE derived USING fts5(body, content = 'posts');
@@ -116,7 +116,7 @@ test('a full-text index is restored or rebuilt, and one without rows is not comp
   );
 });
 
-test('values are shown as the oracles know them', () => {
+test('SQLite literals are converted to the text form that the oracles compare', () => {
   const id = "X'00112233445566778899AABBCCDDEEFF'";
   const uuid = '00112233-4455-6677-8899-aabbccddeeff';
   assert.deepEqual(
@@ -129,7 +129,7 @@ test('values are shown as the oracles know them', () => {
   );
 });
 
-test('a saved setup moves times, and keeps text and blobs as they are', () => {
+test('a saved setup makes times relative, and keeps text and blobs unchanged', () => {
   const initial: FileContents = {
     dialect: 'sqlite',
     tables: {},
@@ -169,7 +169,7 @@ test('a saved setup moves times, and keeps text and blobs as they are', () => {
   assert.doesNotMatch(source, /schema_migrations|TRIGGER/);
 });
 
-test('Repos of one file share a scratch file, those in memory do not, and PostgreSQL beside them is refused', () => {
+test('Repos on one file share a scratch file, in-memory Repos do not, and mixing with PostgreSQL is refused', () => {
   const repo = (name: string, database: string, adapter = 'SQLite3'): Repo => ({
     name,
     adapter: `Ecto.Adapters.${adapter}`,

@@ -75,7 +75,7 @@ function writeRecipes(): void {
 const withoutDocs = (template: string) => template.replace(/@(?:module|type)?doc (?:"""[\s\S]*?"""|".*")|^\s*#.*/gm, '');
 const oneLine = (text: string) => text.replace(/\s+/g, ' ').trim();
 
-/** What the server's log must hold when a template has run: its statements up to the first interpolation, and the tables that it creates. */
+/** Returns the SQL that PostgreSQL must log when a template runs: its statements up to the first interpolation, and its CREATE TABLEs. */
 function statementsOf(template: string): readonly string[] {
   const code = withoutDocs(template);
   const strings = [...code.matchAll(/"""([\s\S]*?)"""|~s\|(.*?)\||"(.*?)"/g)].map((match) =>
@@ -105,7 +105,7 @@ test('generated SQL on PostgreSQL', async (t) => {
     t.diagnostic(/^.*\d+ (?:tests|passed).*$/m.exec(output)?.[0] ?? output);
   });
 
-  await t.test('every statement of every template has reached the server', () => {
+  await t.test('every SQL statement of every template was executed', () => {
     const templates = elixirFiles('design/code').map((file) => readSource('design/code', file));
     const withSql = templates.filter(({ text }) => statementsOf(text).length > 0 || /\bRepo\.[a-z_]+[!?]?\(/.test(withoutDocs(text)));
     assert.ok(withSql.length > 0);

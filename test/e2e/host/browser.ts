@@ -1,4 +1,4 @@
-/** Chromium without a window: what a workbench is shown in. */
+/** Launches the headless Chromium that displays the VS Code workbench. */
 import { existsSync, mkdirSync, statfsSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { type Browser, chromium, type Page } from 'playwright-core';
@@ -9,10 +9,13 @@ const offline = ['--host-resolver-rules=MAP * ~NOTFOUND , EXCLUDE 127.0.0.1', '-
 /** A container has no sandbox and no GPU, and no page needs WebGL. */
 const contained = ['--no-sandbox', '--disable-gpu', '--disable-software-rasterizer'];
 
-/** Each frame is drawn by the CPU, so nothing glides. Pages live too briefly for V8's last tier and its parallel collections to pay. */
+/** Saves CPU: frames are rendered in software, and pages are too short-lived for TurboFan and parallel GC to pay off. */
 const cheap = ['--disable-smooth-scrolling', '--js-flags=--no-turbofan --single-threaded-gc --min-semi-space-size=32'];
 
-/** VS Code starts most of its parts when the page is idle, which takes minutes on a busy machine. Without these, as in Safari, it starts them at once. */
+/**
+ * VS Code defers most of its startup until the page is idle, which takes minutes on a busy machine. Without the idle callback API, as in
+ * Safari, it starts everything at once.
+ */
 const withoutIdling = 'delete window.requestIdleCallback; delete window.cancelIdleCallback;';
 
 /**
@@ -27,21 +30,21 @@ const withoutStaleFocus = `if (window === top) {
   });
 }`;
 
-/** Starts it without a window. It reaches nothing but this machine. */
+/** Starts a headless Chromium that resolves no host except 127.0.0.1. */
 export async function startBrowser(flags: readonly string[] = []): Promise<Browser> {
   const executablePath = findChromium();
   if (!executablePath) throw new Error('There is no Chromium: install it, or say where it is in CHROMIUM_PATH.');
   const browser = await chromium.launch({
     executablePath,
     args: [...offline, ...contained, ...cheap, ...flags],
-    // With this flag, frames and messages pass through files on the disk.
+    // Playwright's default --disable-dev-shm-usage passes frames and messages through files on disk.
     ignoreDefaultArgs: hasSharedMemory() ? ['--disable-dev-shm-usage'] : [],
   });
   browser.on('context', (context) => context.addInitScript(withoutIdling + withoutStaleFocus));
   return browser;
 }
 
-/** A container has 64 MB by default, with which Chromium crashes. */
+/** Whether /dev/shm has over 4 GiB free. Chromium crashes with a container's default of 64 MB. */
 function hasSharedMemory(): boolean {
   if (!existsSync('/dev/shm')) return false;
   const { bavail, bsize } = statfsSync('/dev/shm');
@@ -49,8 +52,8 @@ function hasSharedMemory(): boolean {
 }
 
 /**
- * Draws a workbench without round corners, shadows and spinners, which take most of the time of a frame or cause 60 frames a second. Every box
- * keeps its place and size, and the extension's pages, which are frames, keep their look.
+ * Turns off round corners, shadows and spinners, which dominate rendering time or force 60 frames a second. The layout and the extension's
+ * webviews, which are iframes, are unaffected.
  */
 export async function drawPlainly(page: Page): Promise<void> {
   const plain = ['border-radius: 0', 'box-shadow: none', 'backdrop-filter: none'].map((rule) => `${rule} !important;`).join(' ');
@@ -62,7 +65,10 @@ export async function drawPlainly(page: Page): Promise<void> {
   }`);
 }
 
-/** Keeps what is seen in `out/screenshots`, for people to look at. Playwright's own screenshot also visits every frame and compresses harder. */
+/**
+ * Saves a screenshot in `out/screenshots` for manual inspection. Uses CDP, because Playwright's screenshot visits every frame and
+ * compresses harder.
+ */
 export async function keepPicture(page: Page, name: string): Promise<void> {
   const session = await page.context().newCDPSession(page);
   const { data } = await session.send('Page.captureScreenshot', { optimizeForSpeed: true });

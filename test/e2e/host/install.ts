@@ -1,4 +1,4 @@
-/** Puts VS Code's server and workbench, and the Node.js that they need, into an ignored folder: from npm alone, nothing is compiled. */
+/** Installs VS Code's server, its workbench and their Node.js into a git-ignored folder. All come from npm; nothing is compiled. */
 import { execFile } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { existsSync } from 'node:fs';
@@ -6,11 +6,11 @@ import { chmod, copyFile, mkdir, readdir, readFile, rename, rm, writeFile } from
 import path from 'node:path';
 import { promisify } from 'node:util';
 
-/** Where a VS Code server is. */
+/** Paths of an installed VS Code server. */
 export interface Installation {
-  /** The Node.js that runs it: the server needs a later one than Netsplit. */
+  /** The Node.js executable. The server needs a newer version than Netsplit does. */
   readonly node: string;
-  /** The script that starts it. */
+  /** The server's entry script. */
   readonly server: string;
 }
 
@@ -20,7 +20,7 @@ interface Tarball {
   readonly sha512: string;
 }
 
-/** VS Code 1.139.1, built as a server with the workbench for browsers. code-server's own front is not used. */
+/** VS Code 1.139.1, built as a server with the browser workbench. code-server's own wrapper is not used. */
 const vscode: Tarball = {
   name: 'code-server',
   version: '4.139.1',
@@ -33,7 +33,7 @@ const node: Tarball = {
   sha512: '3nULszZ5X0fciYpG0t6TrdApJzAn8+FlINP6OiMX7V8HrvpATPN936U1LlReOJriLRa4e8yEqQBYCnLyPNAs7Q==',
 };
 
-/** Raised when the same versions are laid down in another way. */
+/** Increment to force a reinstall when the installed files change but the versions do not. */
 const layout = 1;
 
 const cache = path.resolve('.vscode-server');
@@ -69,12 +69,12 @@ const unusedDependencies = [
   'ssh2',
 ];
 
-/** Native modules that are replaced by a file of this folder. */
+/** Native modules that are replaced by the `.cjs` stubs in this folder. */
 const standIns = ['spdlog', 'native-watchdog'];
 
 const run = promisify(execFile);
 
-/** The installation of the versions that the tests are for, if it is there. */
+/** Returns the installation of the pinned versions, or undefined if they are not installed. */
 export function findInstallation(): Installation | undefined {
   const installation = { node: path.join(home, 'node'), server: path.join(home, 'server/out/server-main.js') };
   return existsSync(home) ? installation : undefined;
@@ -85,7 +85,7 @@ export function unsupported(): string | undefined {
   return process.platform === 'linux' && process.arch === 'x64' ? undefined : 'the VS Code server that they use is for Linux on x64';
 }
 
-/** Installs what is not there yet, and removes other versions. Needs npm's registry; rejects with what went wrong. */
+/** Installs the pinned versions from the npm registry if they are missing, and removes other versions. */
 export async function install(): Promise<void> {
   const reason = unsupported();
   if (reason) throw new Error(reason);
@@ -120,7 +120,7 @@ async function installServer(folder: string): Promise<void> {
   await removeOtherPlatforms(path.join(folder, 'node_modules'));
 }
 
-/** As the shrinkwrap that comes with the server pins them. */
+/** Installs the server's dependencies at the versions in its shrinkwrap file. */
 async function installDependencies(folder: string): Promise<void> {
   const file = path.join(folder, 'package.json');
   const { dependencies, name, version, type } = JSON.parse(await readFile(file, 'utf8'));
@@ -145,7 +145,7 @@ async function removeOtherPlatforms(modules: string): Promise<void> {
   await chmod(path.join(modules, '@vscode/ripgrep-universal/bin/linux-x64/rg'), 0o755);
 }
 
-/** Loads a package without running anything of it, holds it against its hash, and unpacks these parts of it. */
+/** Downloads a package without running its scripts, verifies its hash, and extracts the parts that `tarArguments` select. */
 async function unpack({ name, version, sha512 }: Tarball, folder: string, tarArguments: readonly string[]): Promise<void> {
   await mkdir(folder, { recursive: true });
   await npm(['pack', `${name}@${version}`], folder);

@@ -58,7 +58,7 @@ function profileOf(): Profile {
   return createProfile(scratchFolder());
 }
 
-/** The one thing that a window can have open. */
+/** Converts the positional arguments to the folder or workspace to open. Throws if there are several. */
 function opened(paths: readonly string[]): Opened {
   const [first, ...others] = paths.map((file) => path.resolve(file));
   if (others.length > 0) throw new Error(`One folder or workspace can be opened, not ${paths.length}.`);
@@ -85,7 +85,7 @@ async function exitCode(page: Page, server: Server, what: Opened): Promise<numbe
   return promise.finally(() => clearTimeout(timer));
 }
 
-/** What the workbench itself says where the extension host's console is also heard. */
+/** Whether a console line is the workbench's own logging, which is mixed with the extension host's output. */
 function isChatter(text: string): boolean {
   if (/^Creation of workbench contribution|authentication provider 'github'/.test(text)) return true;
   return /^(?:Resolv(?:ing|ed) connection token|Creating a socket|Ignoring fetching additional|Updating additional builtin|\[AgentHost|\[reconnection|\[Service Worker|\[AccountPolicyGate)/.test(

@@ -1,17 +1,16 @@
-/** What the tests need of the machine. */
+/** Checks the prerequisites of the browser tests: Chromium and the VS Code server. */
 import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { findInstallation, unsupported } from './install';
 
 export { install, unsupported } from './install';
 
-/** Debian's packages. */
 export const debianPackages = ['chromium-headless-shell', 'fonts-liberation'];
 
-/** The first is Chromium without its own user interface, which takes less CPU. */
+/** In order of preference: the headless shell uses less CPU. */
 const names = ['chromium-headless-shell', 'chromium', 'chromium-browser', 'google-chrome-stable', 'google-chrome'];
 
-/** The browser's executable: what CHROMIUM_PATH says, else the first on the PATH. */
+/** Returns the browser's executable: CHROMIUM_PATH if set, else the first match on the PATH. */
 export function findChromium(): string | undefined {
   const asked = process.env.CHROMIUM_PATH;
   const folders = (process.env.PATH ?? '').split(path.delimiter).filter(Boolean);
@@ -26,7 +25,7 @@ export function missing(): string | undefined {
   return chromiumMissing() ?? (findInstallation() ? undefined : 'the VS Code server is not installed');
 }
 
-/** Why nothing can be shown in a browser; undefined when it can. */
+/** Returns a message if Chromium is not installed, else undefined. */
 export function chromiumMissing(): string | undefined {
   return findChromium() ? undefined : 'there is no Chromium on the PATH, nor in CHROMIUM_PATH';
 }

@@ -1,4 +1,4 @@
-/** What another Elixir extension brings: the language once more, with its brackets and colours. */
+/** A stand-in for another Elixir extension: it registers the language again, with brackets and a grammar. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { zipSync } from 'fflate';

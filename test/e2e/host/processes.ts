@@ -1,7 +1,7 @@
-/** Netsplit's servers among the processes of this machine. Linux only, as the tests are that use it. */
+/** Finds running Netsplit language servers through /proc. Linux only, like the tests that use it. */
 import { readdirSync, readFileSync } from 'node:fs';
 
-/** Process ids of the language servers below the process `ancestor`. */
+/** Returns the pids of the language servers that descend from the process `ancestor`. */
 export function serverProcesses(ancestor: number): readonly number[] {
   const all = readdirSync('/proc').filter((name) => /^\d+$/.test(name));
   return all.map(Number).filter((id) => commandOf(id).some((word) => word.endsWith('/dist/server.js')) && isBelow(id, ancestor));
@@ -21,7 +21,7 @@ function parentOf(id: number): number {
   return Number(/^PPid:\s*(\d+)/m.exec(read(`/proc/${id}/status`))?.[1] ?? 0);
 }
 
-/** Processes end while they are looked at. */
+/** Returns '' on error, because a process can exit while /proc is being read. */
 function read(file: string): string {
   try {
     return readFileSync(file, 'utf8');

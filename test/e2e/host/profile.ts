@@ -1,11 +1,11 @@
-/** A VS Code of its own for each test: nothing asks, advertises, or reaches for the network. */
+/** Creates isolated VS Code profiles with prompts, recommendations and network features turned off. */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import type { Profile } from './server';
 
 export type Settings = Readonly<Record<string, unknown>>;
 
-/** Keeps VS Code to itself, and still. */
+/** Turns off prompts, updates, telemetry and animations. */
 export const quiet: Settings = {
   'chat.commandCenter.enabled': false,
   'chat.disableAIFeatures': true,
@@ -39,7 +39,7 @@ export function createProfile(folder: string, settings: Settings = {}): Profile 
   return profile;
 }
 
-/** The user's settings from now on, beside those that keep VS Code quiet; a running VS Code takes them up. */
+/** Replaces the user settings with `settings` on top of `quietSettings`. A running VS Code picks them up. */
 export function writeSettings({ userData }: Profile, settings: Settings): void {
   const file = path.join(userData, 'User/settings.json');
   mkdirSync(path.dirname(file), { recursive: true });

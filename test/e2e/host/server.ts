@@ -1,4 +1,4 @@
-/** VS Code's server: the real extension host, and the workbench as a web page. It listens on this machine only, and asks the network for nothing. */
+/** Runs VS Code's server: the real extension host, with the workbench as a web page. It listens on loopback and needs no network. */
 import { type ChildProcess, execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync } from 'node:fs';
@@ -8,7 +8,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { findInstallation, type Installation } from './install';
 
-/** Folders of one VS Code, all below one scratch folder unless named. */
+/** The user data and extensions directories of one VS Code instance. */
 export interface Profile {
   readonly userData: string;
   readonly extensions: string;
@@ -18,28 +18,28 @@ export interface StartOptions {
   readonly profile: Profile;
   /** Lets a page run the tests of an extension. It hides notifications and dialogs. */
   readonly forExtensionTests?: boolean;
-  /** Folders are not trusted before the user says so. */
+  /** Enables workspace trust, so that folders start untrusted. */
   readonly asksForTrust?: boolean;
 }
 
 export interface Server {
   /** `http://127.0.0.1:PORT`. */
   readonly origin: string;
-  /** What it wrote so far. */
+  /** Returns the server's stdout and stderr so far. */
   output(): string;
-  /** Ends it with every process that it started. */
+  /** Stops the server and its child processes. */
   stop(): Promise<void>;
 }
 
-/** What a page is asked to open, as paths. */
+/** The path of the folder or workspace file that a workbench page opens. */
 export interface Opened {
   readonly folder?: string | undefined;
   readonly workspace?: string | undefined;
-  /** Further pairs of the workbench's own, such as `extensionTestsPath`. */
+  /** Extra key-value options for the workbench, such as `extensionTestsPath`. */
   readonly payload?: readonly (readonly [string, string])[];
 }
 
-/** The extensions of VS Code that a test or a picture needs. Each other one would be read, sent to the page and registered at every start. */
+/** The built-in extensions that tests and screenshots need. The others are left out because each slows down every start. */
 const builtIns = [
   ...['docker', 'json', 'log', 'markdown-basics', 'shellscript', 'yaml'],
   ...['json-language-features', 'markdown-language-features'],
@@ -49,12 +49,12 @@ const builtIns = [
 const startLimit = 60_000;
 const stopLimit = 5_000;
 
-/** A new empty folder, with a path without links. */
+/** Creates an empty temporary folder and returns its path with symlinks resolved. */
 export function scratchFolder(): string {
   return realpathSync(mkdtempSync(path.join(tmpdir(), 'netsplit-e2e-')));
 }
 
-/** Starts the server and waits until it listens; rejects with its output when it ends or stays silent. */
+/** Starts the server and waits until it listens. Rejects with its output if it exits or times out. */
 export async function startServer({ profile, forExtensionTests = false, asksForTrust = false }: StartOptions): Promise<Server> {
   const { node, server } = installation();
   const scratch = scratchFolder();
@@ -69,7 +69,7 @@ export async function startServer({ profile, forExtensionTests = false, asksForT
     ...['--force-disable-user-env', '--disable-file-downloads'],
     ...(forExtensionTests ? ['--enable-smoke-test-driver'] : []),
   ];
-  // A group of its own: the extension host and language servers end with it.
+  // `detached` creates a process group, so the extension host and language servers can be killed with the server.
   const child = spawn(node, args, { cwd: scratch, env: environment(scratch), stdio: ['ignore', 'pipe', 'pipe'], detached: true });
   let output = '';
   for (const stream of [child.stdout, child.stderr]) stream.on('data', (chunk) => (output += chunk));
@@ -110,7 +110,7 @@ export function pageAddress({ origin }: Server, { folder, workspace, payload = [
   return `${origin}/?${query}`;
 }
 
-/** A file of this machine as the page calls it. */
+/** Returns the `vscode-remote:` URI by which the workbench refers to a local file. */
 export function remoteUri({ origin }: Server, file: string): string {
   return `vscode-remote://${new URL(origin).host}${encodeURI(file)}`;
 }
@@ -127,10 +127,10 @@ function installation(): Installation {
   return found;
 }
 
-/** Without what a VS Code around the tests leaves there, which would make this server a part of that one. */
+/** Drops ELECTRON_* and VSCODE_* variables, which would attach this server to a VS Code that the tests were started from. */
 function environment(scratch: string): NodeJS.ProcessEnv {
   const own = Object.entries(process.env).filter(([name]) => !/^(?:ELECTRON|VSCODE)_/.test(name));
-  // No gallery, so that the network is not asked; sockets go into the scratch folder.
+  // An empty extension gallery prevents network requests. XDG_RUNTIME_DIR puts sockets in the scratch folder.
   return { ...Object.fromEntries(own), EXTENSIONS_GALLERY: '{}', XDG_RUNTIME_DIR: scratch };
 }
 
@@ -160,7 +160,7 @@ async function endGroup({ pid }: ChildProcess): Promise<void> {
   }
 }
 
-/** Whether there was somebody left. */
+/** Signals the process group, and returns whether it still had a process. */
 function signalGroup(pid: number, signal: NodeJS.Signals | 0): boolean {
   try {
     return process.kill(-pid, signal);

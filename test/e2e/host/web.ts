@@ -1,4 +1,4 @@
-/** VS Code for browsers alone, as vscode.dev is: a static page whose extensions run in a worker, on files that are in memory. */
+/** Serves browser-only VS Code, like vscode.dev: a static page that runs extensions in a worker, on in-memory files. */
 import { createReadStream, readFileSync, statSync } from 'node:fs';
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
@@ -34,7 +34,7 @@ const types: Readonly<Record<string, string>> = {
 
 const workbenchScript = 'out/vs/code/browser/workbench/workbench.js';
 
-/** By these code-server ties the page to its server; without them it is VS Code's own page again. */
+/** Pairs of patched and original code. code-server's patches bind the page to its server; reverting them makes it standalone. */
 const ties = [
   ['{...JSON.parse(o),remoteAuthority:location.host}', '{...JSON.parse(o)}'],
   [
@@ -43,7 +43,7 @@ const ties = [
   ],
 ] as const;
 
-/** Only tests below the extension are run. */
+/** VS Code runs only tests that are inside the extension's folder. */
 const testsPath = '/extension/tests.js';
 
 /** Serves the page, VS Code, the extension and its tests on this machine. */
@@ -123,7 +123,7 @@ async function read(request: IncomingMessage): Promise<string> {
   return Buffer.concat(chunks).toString();
 }
 
-/** Extensions are read by a worker of another origin. */
+/** Allows CORS, because a worker with another origin loads the extensions. */
 const headers = { 'access-control-allow-origin': '*', 'cache-control': 'no-store' };
 
 function send(response: ServerResponse, type: string, body: string, sent: () => void = () => {}): void {

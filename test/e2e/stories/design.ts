@@ -1,4 +1,4 @@
-/** A decision and an investigation in VS Code's window: from the command palette to files of the project, and over a reload. */
+/** Tests the design wizard and investigations in the VS Code UI, from the command palette to saved files, and across a reload. */
 import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
@@ -19,8 +19,8 @@ const step = story('design', {
 
 const tab = (hasText: string) => workbench.page.locator('.tab', { hasText });
 
-step('the palette finds the wizard, and its picker the kind, by the words that people use', async () => {
-  // The palette has the commands once the extension is there.
+step('common search words find the wizard in the palette and the use case in its picker', async () => {
+  // Wait for a diagnostic: the palette lists the commands only once the extension has loaded.
   await workbench.open('quorum.ex');
   await workbench.underlined('error').waitFor();
   const { page } = workbench;
@@ -50,7 +50,7 @@ step('the palette finds the wizard, and its picker the kind, by the words that p
   await page.keyboard.press('Escape');
 });
 
-step('the command asks what it is, and the page has the answer', async () => {
+step('picking a use case opens the design page with a recommendation', async () => {
   await workbench.run('Netsplit: CAP Design Wizard');
   await workbench.pick('Stock, seats, quotas');
   await design().getByRole('heading', { level: 1, name: 'Raft' }).waitFor();
@@ -58,7 +58,7 @@ step('the command asks what it is, and the page has the answer', async () => {
   await workbench.picture('design-page');
 });
 
-step('with a database it is Postgres, without one Raft, and the partition of that can be simulated', async () => {
+step('the wizard recommends Postgres with a database and Raft without, and opens the partition simulator', async () => {
   await design().getByRole('textbox', { name: 'What do you call it?' }).fill('seat reservations');
   await tab('Design: Seat reservations').waitFor();
   await design().getByRole('button', { name: 'What do you already run?' }).click();
@@ -86,7 +86,7 @@ step('the files are previewed before anything is changed', async () => {
   await workbench.page.getByRole('button', { name: 'Apply generated changes' }).waitFor({ state: 'hidden' });
 });
 
-step('the decision is saved into the knowledge base, or as a record under the next number', async () => {
+step('a decision is saved to project-learnings.md or as a numbered decision record', async () => {
   await design().getByRole('button', { name: 'Save the decision' }).click();
   await workbench.pick('project-learnings.md');
   const text = await fileWith('project-learnings.md', 'netsplit:end decision/seat-reservations');
@@ -104,16 +104,16 @@ step('the decision is saved into the knowledge base, or as a record under the ne
   await workbench.run('View: Close Editor');
 });
 
-step('the page is there again, as it was, when the window comes back', async () => {
+step('the design page and its answers survive a window reload', async () => {
   await reloadWithTab(workbench.page, 'Design: Seat reservations');
-  // VS Code keeps which tab is active a few seconds later.
+  // VS Code persists the active tab only after a few seconds, so select it again.
   await tab('Design: Seat reservations').click();
   await design().getByRole('heading', { level: 1, name: 'Raft' }).waitFor();
   assert.equal(await design().getByRole('textbox', { name: 'What do you call it?' }).inputValue(), 'seat reservations');
   await tab('Design: Seat reservations').waitFor();
 });
 
-step('another option is saved as picked', async () => {
+step('an option other than the recommended one can be saved', async () => {
   await design()
     .getByRole('radio', { name: /^Postgres:/ })
     .click();
@@ -137,7 +137,7 @@ step('a saved decision is opened again, with the option that was picked', async 
   await workbench.run('View: Close All Editors');
 });
 
-step('two leaders: the investigation has the causes, and what the rules find as evidence', async () => {
+step('the two-leaders investigation is saved with lint findings as evidence', async () => {
   await workbench.run('Netsplit: Doctor');
   await workbench.pick('A symptom');
   await workbench.page.getByPlaceholder('Which symptom do you see?').waitFor();

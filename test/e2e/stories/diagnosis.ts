@@ -1,4 +1,4 @@
-/** A cluster that does not form, in VS Code's window: from lines of a log to the cause, the code and the knowledge base. */
+/** Tests Doctor in the VS Code UI on a cluster that does not form: from log lines to the cause, the code and a saved investigation. */
 
 import assert from 'node:assert/strict';
 import { copyFileSync, writeFileSync } from 'node:fs';
@@ -26,7 +26,7 @@ const step = story('diagnosis', {
     writeFileSync(path.join(folder, 'rel/env.sh.eex'), '#!/bin/sh\nexport RELEASE_DISTRIBUTION=sname\n');
     writeFileSync(path.join(folder, 'app.log'), log);
     copyFileSync('test/fixtures/probe/other-cookie.txt', path.join(folder, 'probe.log'));
-    // Larger than what is read without a stream.
+    // Large enough to be read as a stream.
     writeFileSync(path.join(folder, 'large.log'), noise.repeat(800_000) + log);
     writeFileSync(path.join(folder, 'packed.log'), gzipSync(log));
     writeFileSync(path.join(folder, 'cut.log'), gzipSync(log).subarray(0, 60));
@@ -43,8 +43,8 @@ async function diagnoseFromExplorer(name: string): Promise<void> {
   await workbench.page.keyboard.press('Enter');
 }
 
-step('selected lines of a log give the cause, with evidence from the log and from the project', async () => {
-  // The palette has the commands once the extension is there.
+step('Doctor finds the cause in the selected lines of a log', async () => {
+  // Wait for a diagnostic: the palette lists the commands only once the extension has loaded.
   await workbench.open('quorum.ex');
   await workbench.underlined('error').waitFor();
   await workbench.open('app.log');
@@ -58,7 +58,7 @@ step('selected lines of a log give the cause, with evidence from the log and fro
   await workbench.picture('diagnosis');
 });
 
-step('links open the line of the log and the line of the project', async () => {
+step('evidence links open the log and the project file at the right line', async () => {
   const cause = shown().locator('.cause[open]');
   await cause.getByRole('button', { name: 'Line 3 of the log' }).click();
   await position(3).waitFor();
@@ -69,7 +69,7 @@ step('links open the line of the log and the line of the project', async () => {
   await position(7).waitFor();
 });
 
-step('it is saved as a bug investigation', async () => {
+step('the diagnosis is saved as a bug investigation', async () => {
   await shown().getByRole('button', { name: 'Save the investigation' }).click();
   const text = await fileWith('project-learnings.md', 'netsplit:end investigation/log/');
   assert.match(
@@ -81,14 +81,14 @@ step('it is saved as a bug investigation', async () => {
   await workbench.picture('diagnosis-saved');
 });
 
-step('the page and its links are there again when the window comes back', async () => {
+step('the diagnosis page and its links survive a window reload', async () => {
   await reloadWithTab(workbench.page, 'project-learnings.md');
   await workbench.page.locator('.tab', { hasText: 'Cluster Diagnosis' }).click();
   await shown().locator('.cause[open]').getByRole('button', { name: 'Line 3 of the log' }).click();
   await position(3).waitFor();
 });
 
-step('the clipboard is read, and its copy has the secrets masked', async () => {
+step('Doctor reads a log from the clipboard, and shows it with secrets masked', async () => {
   await workbench.page.context().grantPermissions(['clipboard-read', 'clipboard-write']);
   await workbench.page.evaluate(`navigator.clipboard.writeText(${JSON.stringify(log)})`);
   await workbench.run('Netsplit: Doctor');
@@ -124,7 +124,7 @@ step('without a log the project’s files are diagnosed, and the probe can be co
   );
 });
 
-step('the output of the probe is drawn', async () => {
+step('probe output is shown as a diagram of the nodes', async () => {
   await diagnoseFromExplorer('probe.log');
   await shown().getByText('Diagnosis of the probe’s output in probe.log').waitFor();
   await shown()

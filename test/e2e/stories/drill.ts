@@ -1,4 +1,4 @@
-/** Drills in VS Code's window, on real nodes: from a finding to a run, a squiggle and the picture. */
+/** Tests drills in the VS Code UI on real nodes: from a finding to a run, its diagnostic and its result page. */
 import assert from 'node:assert/strict';
 import { cpSync, existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
@@ -20,7 +20,7 @@ const { XDG_CACHE_HOME, ELIXIR_ERL_OPTIONS } = labEnv;
 const step = story('drill', {
   settings: {
     'workbench.colorTheme': 'Dark Modern',
-    // The example names its five nodes.
+    // The example's configuration lists five nodes.
     'netsplit.drill.arguments': ['--nodes', '5', '--scenario', 'cut', '--history', history],
     'netsplit.drill.env': { XDG_CACHE_HOME, ELIXIR_ERL_OPTIONS },
   },
@@ -52,7 +52,7 @@ step('Run this on real nodes writes a second drill file, and runs nothing before
   assert.equal(existsSync(loaded), false);
 });
 
-step('two leaders are a failed test, a squiggle with its steps, and a picture that the light bulb opens again', async () => {
+step('a drill that finds two leaders fails its test, adds a diagnostic, and shows a page that the light bulb reopens', async () => {
   await dialog().getByRole('button', { name: 'Run', exact: true }).click();
   await heading().waitFor(slow);
   await shown().getByText(name).waitFor();
@@ -69,7 +69,7 @@ step('two leaders are a failed test, a squiggle with its steps, and a picture th
   await heading().waitFor();
 });
 
-step('Apply the fix makes the chosen edit for the cause, also in a file that is closed', async () => {
+step('Apply the fix applies the chosen edit, even to a closed file', async () => {
   await workbench.page.getByRole('tab', { name: /^leader\.ex/ }).click({ button: 'middle' });
   await shown().getByRole('button', { name: 'Apply the fix' }).first().click();
   await workbench.page.locator('.quick-input-list').getByText('and step down').first().waitFor();
@@ -80,13 +80,13 @@ step('Apply the fix makes the chosen edit for the cause, also in a file that is 
   await workbench.picture('drill-fixed');
 });
 
-step('saving the file has shown the line that mix.exs lacks', async () => {
+step('saving the drill file showed a notification with the test filter that mix.exs lacks', async () => {
   await workbench.run('Notifications: Show Notifications');
   await workbench.page.locator('.notifications-center').getByText(ignoreFilter).waitFor();
   await workbench.run('Notifications: Clear All Notifications');
 });
 
-step('a saved history opens as the same page', async () => {
+step('a saved drill history opens the result page', async () => {
   await closeDrillPage();
   await workbench.run('Netsplit: Open a Drill History');
   const input = workbench.page.locator('.quick-input-widget:visible input').first();

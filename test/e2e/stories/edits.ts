@@ -1,4 +1,6 @@
-/** Edits of each shape, taken from the light bulb: they give the bytes that the command line gives, whatever the editor's indentation is. */
+/**
+ * Applies each kind of edit from the light bulb, and expects the same bytes as from the CLI, whatever the editor's indentation settings.
+ */
 import assert from 'node:assert/strict';
 import { readFileSync, rmSync } from 'node:fs';
 import path from 'node:path';
@@ -20,7 +22,7 @@ const change = (name: string, sign: string): string => `
   end
 `;
 
-/** One cause, with a fix at each of its two places. */
+/** Two findings with the same cause, each with its own fix. */
 const seats = `defmodule Seats do
   def create, do: :ets.new(:seats, [:named_table, :public])
 ${change('take', '-')}${change('give_back', '+')}end
@@ -61,7 +63,7 @@ async function byCommandLine(files: Texts, file: string, line: number): Promise<
 
 const unsaved = (): Locator => workbench.page.locator('.activitybar .badge[aria-label*="unsaved file"]');
 
-/** Saves all until the disk has these texts: an edit arrives some time after its key or click. */
+/** Repeats Save All until the files on disk match `expected`, because edits are applied asynchronously. */
 async function untilSaved(project: string, expected: Texts): Promise<void> {
   const read = (): Texts => textsIn(path.join(folder, project), expected);
   const signal = AbortSignal.timeout(120_000);
@@ -70,7 +72,7 @@ async function untilSaved(project: string, expected: Texts): Promise<void> {
     await delay(200);
   }
   for (const [file, text] of Object.entries(read())) assert.equal(text, expected[file]);
-  // An undo during a save would leave the file on the disk as it is. The badge also counts the files that have no tab.
+  // Wait for the save to end: an undo during it would not reach the disk. The badge also counts unsaved files without a tab.
   await unsaved().waitFor({ state: 'hidden' });
 }
 
@@ -96,7 +98,7 @@ async function take({ file, at, title }: Shape): Promise<number> {
   return line;
 }
 
-// After the edit, its tab stops are filled in, or else one undo reverts it.
+// Applies each edit, then fills in its tab stops or, if it has none, checks that one undo reverts it.
 for (const [name, shape] of Object.entries(shapes)) {
   step(name, async () => {
     const { file, alsoOpen, stops = [] } = shape;
@@ -124,7 +126,7 @@ step('the caveat of an edit is shown, with or without a preview', async () => {
   await workbench.run('Notifications: Show Notifications');
   const messages = workbench.page.locator('.notifications-center .notification-list-item');
   for (const caveat of ['Its default scope', 'Check all senders']) await messages.filter({ hasText: caveat }).waitFor();
-  // A message that is not expanded shows one line.
+  // A collapsed notification would show only the first line of the caveat.
   await messages.filter({ hasText: 'Its default scope' }).and(workbench.page.locator('.expanded')).waitFor();
   assert.equal(await messages.locator('.codicon-error').count(), 0);
   await workbench.run('Notifications: Clear All Notifications');
@@ -132,7 +134,7 @@ step('the caveat of an edit is shown, with or without a preview', async () => {
 
 const problem = (text: string | RegExp): Locator => workbench.problems().filter({ hasText: text });
 
-step('one cause is one problem, and each of its places keeps its edit', async () => {
+step('findings with one cause are grouped as one problem, and a secondary location keeps its edit', async () => {
   await workbench.run('View: Close All Editors');
   await workbench.open('zones.ex');
   await workbench.run('Problems: Focus on Problems View');
@@ -148,7 +150,7 @@ step('one cause is one problem, and each of its places keeps its edit', async ()
   await problem('Also in 1 more place.').waitFor();
 });
 
-step('a comment at the first place leaves the last one as the problem', async () => {
+step('suppressing the first location of a group makes the remaining one the problem', async () => {
   await goTo(oneCause['lib/zones.ex'], 'North');
   await workbench.quickFix('for this line');
   await problem(/Startup order race.*Ln 9,/).waitFor();

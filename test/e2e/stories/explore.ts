@@ -1,4 +1,4 @@
-/** Drills without a file, on two real nodes: the idle application, explored calls, and a deploy. */
+/** Tests drills without a drill file on two real nodes: the idle application, explored calls, and a deploy. */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { readFileSync, rmSync } from 'node:fs';
@@ -62,7 +62,7 @@ const answer = (name: string) => dialog().getByRole('button', { name, exact: tru
 const button = (name: string) => shown().getByRole('button', { name });
 const progress = () => workbench.page.locator('.statusbar').getByText(/Drills: /);
 
-step('with nothing to check a drill does not pass, and no setting makes it explore or run a file', async () => {
+step('a drill with nothing to check is marked skipped, and ignores drill files and --explore in the settings', async () => {
   await setScenario('rolling');
   await workbench.page.getByRole('tab', { name: /^Testing/ }).click();
   await expand('inventory');
@@ -77,7 +77,7 @@ step('with nothing to check a drill does not pass, and no setting makes it explo
   await workbench.picture('drill-survived');
 });
 
-step('its button lists the functions, and declining runs nothing', async () => {
+step('Explore the application lists the functions to call, and Cancel skips the run', async () => {
   await button('Explore the application').click();
   await dialog()
     .getByText(/Poll\.vote\/1.*Left out:.*Poll\.announce\/1/s)
@@ -87,7 +87,7 @@ step('its button lists the functions, and declining runs nothing', async () => {
   await row('Explore the application').locator('.codicon-testing-skipped-icon').waitFor();
 });
 
-step('the confirmed calls show what a restart loses', async () => {
+step('a confirmed exploration reports state lost in a restart', async () => {
   await runItem('Explore the application');
   await answer('Explore');
   await shown()
@@ -112,9 +112,9 @@ step('Verify my fix offers to save the explored calls as a drill file, and then 
   await row('explored.drill.exs').waitFor({ state: 'hidden' });
 });
 
-step('the next run asks about no function and shows its progress, and cancelling it is no error', async () => {
+step('a second exploration skips the function list, shows progress, and cancels without an error', async () => {
   await closeDrillPage();
-  // A cut leaves time to cancel.
+  // The cut scenario runs long enough to be cancelled.
   await setScenario('cut');
   await runItem('Explore the application');
   await answer('Run');
@@ -129,14 +129,14 @@ step('the next run asks about no function and shows its progress, and cancelling
   assert.equal(await workbench.page.getByRole('tab', { name: /^Drill/ }).count(), 0);
 });
 
-step('a new run of the drill that survived takes that mark off its name', async () => {
+step('rerunning a drill removes “survived” from its label', async () => {
   await runItem('Drill the application');
   await row('survived').waitFor({ state: 'hidden' });
   await workbench.run('Test: Cancel Test Run');
   await progress().waitFor({ ...slow, state: 'hidden' });
 });
 
-step('the command of the palette runs the drill file instead, and opens a page that cancels it', async () => {
+step('the palette command runs the drill file, and its progress page can cancel the run', async () => {
   await workbench.run('Netsplit: Drill the Application');
   await row(/poll\.drill\.exs.*(?:Queued|Running)/).waitFor();
   await shown().getByRole('heading', { name: 'Drills in inventory' }).waitFor();
@@ -146,8 +146,8 @@ step('the command of the palette runs the drill file instead, and opens a page t
   await progress().waitFor({ ...slow, state: 'hidden' });
 });
 
-step('a deploy starts from the tag that is picked, and asks only about a new function', async () => {
-  // A deploy that loses nothing needs no controls, which is quicker.
+step('a deploy drill starts from the picked tag, and asks to confirm only the new function', async () => {
+  // With local names the deploy loses nothing, so no control runs are needed and the test is faster.
   const local = ':"poll #{inspect(id)}"';
   writeProject(poll(local), folder);
   for (const args of ['init -q', 'add .', '-c user.name=Test -c user.email=test@example.com commit -qm Poll', 'tag v1.0'])

@@ -12,9 +12,9 @@ const step = story('four-bugs', {
   viewport: { width: 1280, height: 760 },
   prepare() {
     cpSync('test/fixtures/four-bugs/lib/depot', added, { recursive: true });
-    // Names are searched for, and the application has files of these names.
+    // Files are opened by name, so remove the example's files that have the same names.
     for (const name of ['quorum.ex', 'lease.ex']) rmSync(path.join(folder, 'lib/inventory', name));
-    // Two more projects: one without a configured size, and one without a sign of a cluster.
+    // Two more projects: `yard` has no configured cluster size, and `kiosk` has no sign of a cluster.
     cpSync('test/fixtures/four-bugs/mix.exs', path.join(folder, 'yard/mix.exs'));
     renameSync(path.join(added, 'standby.ex'), path.join(folder, 'yard/standby.ex'));
     cpSync('test/fixtures/lsp/no-cluster', path.join(folder, 'kiosk'), { recursive: true });
@@ -24,7 +24,7 @@ const step = story('four-bugs', {
 
 const squiggles = () => workbench.editor.locator('.squiggly-error, .squiggly-warning');
 
-/** Opens the light bulb on the squiggle of a file, and takes its first entry. */
+/** Opens the light bulb on the file's first squiggle and picks its first entry, which must match `title`. */
 async function takeFromBulb(file: string, title: RegExp): Promise<void> {
   await workbench.open(file);
   // The light bulb appears only when the caret moves.
@@ -51,7 +51,7 @@ async function saved(file: string, within = added): Promise<string> {
   return readFileSync(path.join(within, file), 'utf8');
 }
 
-step('an election gets a quorum of the size that the application has configured', async () => {
+step('the election edit requires a majority of the configured members', async () => {
   await takeFromBulb('election.ex', /^Require a majority/);
   await workbench.endPreview('Apply');
   await workbench.tabStop().waitFor();
@@ -69,7 +69,7 @@ step('the light bulb of an election opens the wizard for its module, in the proj
   await workbench.page.locator('.tab', { hasText: 'Design: Depot.Standby' }).click({ button: 'middle' });
 });
 
-step('where no size is configured, the cursor waits at it', async () => {
+step('without a configured cluster size, the election edit leaves a tab stop for it', async () => {
   await takeFromBulb('standby.ex', /^Require a majority, and step down.* \(fill in\)/);
   await workbench.preview.getByText('standby.ex').click();
   await workbench.page.locator('.multiDiffEditor .line-insert').first().waitFor();
@@ -83,19 +83,19 @@ step('where no size is configured, the cursor waits at it', async () => {
   assert.ok(text.includes('\n  defp cluster_size do\n    5\n  end\n'), text);
 });
 
-step('half becomes a majority', async () => {
+step('the quorum edit changes half to a majority', async () => {
   await fixFromBulb('quorum.ex', /^Require one more than half/);
   assert.match(await saved('quorum.ex'), /quorum = div\(cluster_size, 2\) \+ 1\n/);
 });
 
-step('both ends of a lease get the monotonic clock', async () => {
+step('the lease edit switches both clock reads to monotonic time', async () => {
   await fixFromBulb('lease.ex', /monotonic/);
   const text = await saved('lease.ex');
   assert.equal(text.match(/System\.monotonic_time\(:millisecond\)/g)?.length, 2);
   assert.doesNotMatch(text, /system_time/);
 });
 
-step('a lost update gets a compare-and-set, under the name that is typed', async () => {
+step('the lost-update edit inserts a compare-and-set, with a tab stop for its name', async () => {
   await fixFromBulb('counter.ex', /compare-and-set/);
   await workbench.page.keyboard.type('swap');
   assert.match(
@@ -104,7 +104,7 @@ step('a lost update gets a compare-and-set, under the name that is typed', async
   );
 });
 
-step('a finding that is lowered becomes an error when the cluster is declared from its light bulb', async () => {
+step('Declare a cluster raises a downgraded finding from info to error', async () => {
   await workbench.open('prices.ex');
   await workbench.underlined('info').waitFor();
   await workbench.underlined('info').click({ force: true });
@@ -112,7 +112,7 @@ step('a finding that is lowered becomes an error when the cluster is declared fr
   await workbench.underlined('error').waitFor();
 });
 
-step('the light bulb turns a rule off for the project, in the configuration that exists by now', async () => {
+step('the light bulb disables a rule in the existing project configuration', async () => {
   await workbench.underlined('error').click({ force: true });
   await workbench.quickFix('for this project');
   await workbench.underlined('error').waitFor({ state: 'detached' });

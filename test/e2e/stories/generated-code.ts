@@ -1,4 +1,4 @@
-/** The edits that come with generated code, in VS Code's window: seen as diffs, applied with one click, and never in part. */
+/** Tests that the wizard's edits to existing files are previewed as diffs, and that one click applies all of them or none. */
 import assert from 'node:assert/strict';
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
@@ -26,7 +26,7 @@ async function createFiles(): Promise<void> {
   await design().getByRole('button', { name: 'Create the files' }).click();
 }
 
-step('when one file has changed since the offer, nothing is applied', async () => {
+step('nothing is applied if a file changed after the preview opened', async () => {
   await workbench.open('quorum.ex');
   await workbench.status.waitFor();
   await workbench.run('Netsplit: CAP Design Wizard');
@@ -67,7 +67,7 @@ step('the edits are shown as diffs, and one click applies and saves them all', a
   assert.equal(await workbench.page.locator('.tab.dirty').count(), 0);
 });
 
-step('the next steps are a page, and the saved decision has the state before the code', async () => {
+step('Show Next Steps opens a page, and the saved decision describes the project before code generation', async () => {
   await message('Saved ').getByRole('button', { name: 'Show Next Steps' }).click();
   await design().getByText('mix deps.get').first().waitFor();
   await workbench.picture('generated-code-steps');

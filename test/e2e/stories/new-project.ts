@@ -11,7 +11,7 @@ import { storedAnswers } from '../../support/stored-answers';
 import { design, fileWith, previewButton } from '../design-window';
 import { folder, story, workbench } from '../window';
 
-/** Idle schedulers do not spin, on the nodes of the partition tests either. */
+/** Turns off scheduler busy-waiting. The nodes of the partition tests inherit the flags. */
 const env = { ...process.env, ERL_AFLAGS: '+sbwt none +sbwtdcpu none +sbwtdio none' };
 
 /** Types "CAP" into the palette and `word` into the picker, and takes the kind that is offered first. */
@@ -32,7 +32,7 @@ async function openWizard(word: string, kind: string, name: string): Promise<voi
   await design().getByRole('textbox', { name: 'What do you call it?' }).fill(name);
 }
 
-/** Opens a question, whether or not it is the next one, and returns it. */
+/** Expands a wizard question if it is collapsed, and returns its locator. */
 async function question(text: string) {
   const group = design().getByRole('group', { name: text, exact: true });
   if (await group.isVisible()) return group;
@@ -47,7 +47,7 @@ async function answer(text: string, choice: string): Promise<void> {
   await design().locator('.answered strong', { hasText: choice }).first().waitFor();
 }
 
-/** Saves into the knowledge base, and returns the decision's section. */
+/** Saves the decision to project-learnings.md, checks that it is complete, and returns its section. */
 async function save(slug: string): Promise<string> {
   await design().getByRole('button', { name: 'Save the decision' }).click();
   await workbench.pick('project-learnings.md');
@@ -98,7 +98,7 @@ function stories(): void {
     },
   });
 
-  step('five nodes and no database: the inventory is CP on Raft, all in view, and its evaluation is saved', async () => {
+  step('an inventory on five nodes without a database gets Raft (CP), shown without scrolling, and the decision is saved', async () => {
     await workbench.open('shop.ex');
     await workbench.status.waitFor();
     await openWizard('inventory', 'Stock, seats, quotas', 'stock');
@@ -120,14 +120,14 @@ function stories(): void {
     assert.equal(readSituation(storedAnswers(saved)[0]?.answers).situation.nodes, 5);
   });
 
-  step('its files are created and applied, and the five-node partition test passes', async () => {
+  step("the inventory's generated code is applied, and its five-node partition test passes", async () => {
     await createAndApply('lib/shop/stock.ex');
     await fileWith('mix.exs', '{:ra, ');
     await fileWith('lib/shop/application.ex', 'Shop.Stock.Raft');
     assert.match(await mixTest(), /five real nodes are cut 3 \| 2/);
   });
 
-  step('the offline cart is AP on a CRDT; Raft can be looked at, and the recommendation is saved', async () => {
+  step('an offline cart gets a CRDT (AP), Raft can be compared, and the recommendation is saved', async () => {
     await openWizard('offline', 'Shopping cart', 'cart');
     await answer('Must people be able to write while disconnected?', 'Yes');
     await design().getByRole('heading', { level: 1, name: 'DeltaCrdt' }).waitFor();
@@ -141,7 +141,7 @@ function stories(): void {
     for (const part of [/AP, eventual/, /AWLWWMap/, /Raft with :ra/]) assert.match(saved, part);
   });
 
-  step('its files are created and applied beside the inventory, and both partition tests pass', async () => {
+  step("the cart's generated code is applied beside the inventory's, and both partition tests pass", async () => {
     await createAndApply('lib/shop/cart.ex');
     await fileWith('mix.exs', '{:delta_crdt, ');
     await fileWith('lib/shop/application.ex', 'Shop.Cart');

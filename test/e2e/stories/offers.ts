@@ -1,4 +1,4 @@
-/** The Testing view follows a library that grows into an application. Nothing runs. */
+/** Tests which entries the Testing view lists as a library grows into an application. No project code runs. */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { rmSync } from 'node:fs';
@@ -18,7 +18,7 @@ const step = story('offers', {
 
 const fromTests = () => row('Race the calls from the tests');
 
-step('a library has no entry, and a command says why', async () => {
+step('a library has no Testing view entry, and the drill command explains why', async () => {
   await workbench.run('Netsplit: Drill the Application');
   await workbench.messages().filter({ hasText: 'inventory starts no application' }).waitFor();
   await workbench.page.getByRole('tab', { name: /^Testing/ }).click();
@@ -26,7 +26,7 @@ step('a library has no entry, and a command says why', async () => {
   await workbench.run('Notifications: Clear All Notifications');
 });
 
-step('entries come and go with the application, the Repo, the tests and the repository', async () => {
+step('Testing view entries depend on having an application, a Repo, tests and a git repository', async () => {
   writeProject({ 'mix.exs': mixExs('shop', { application: 'mod: {Shop, []}' }) }, folder);
   await expand('inventory');
   await row('Explore the application').waitFor();
@@ -39,7 +39,7 @@ step('entries come and go with the application, the Repo, the tests and the repo
   await fromTests().waitFor({ state: 'hidden' });
 });
 
-step('the menu of the view has the commands for the files that there are', async () => {
+step("the Testing view's menu has Run All commands only for file kinds that exist", async () => {
   writeProject({ 'test/netsplit/shop.drill.exs': 'drill "boot" do\nend\n' }, folder);
   await expand('shop.drill.exs');
   await workbench.page
@@ -54,7 +54,7 @@ step('the menu of the view has the commands for the files that there are', async
   await workbench.page.keyboard.press('Escape');
 });
 
-step('Run Anyway lists the entry, and asks for the confirmation', async () => {
+step('Run Anyway adds the hidden entry and asks for confirmation', async () => {
   await workbench.run('Netsplit: Race the Calls from the Tests');
   await workbench.messages().filter({ hasText: 'inventory has no tests' }).getByRole('button', { name: 'Run Anyway' }).click();
   await dialog().getByRole('button', { name: 'Cancel' }).click();

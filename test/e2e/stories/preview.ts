@@ -1,4 +1,4 @@
-/** A template of two files goes through the refactor preview, and a finding without an edit leads to its corrected example. */
+/** Tests the refactor preview of a two-file template edit, and the link from a finding without an edit to its corrected example. */
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
@@ -19,7 +19,7 @@ const squiggle = () => workbench.editor.locator('.squiggly-error, .squiggly-warn
 const title = 'Pass the value in the command';
 const unsaved = () => workbench.page.locator('.tab.dirty');
 
-step('the caveat and the changes come before the edit, and Discard changes nothing', async () => {
+step('the preview shows the caveat and the changed files, and Discard changes nothing', async () => {
   await workbench.open('dice.ex');
   await squiggle().click({ force: true });
   await workbench.quickFix(title);
@@ -30,7 +30,7 @@ step('the caveat and the changes come before the edit, and Discard changes nothi
   assert.equal(await unsaved().count(), 0);
 });
 
-step('from the hover, the tab stop outlives a look at the diff, and no file is saved', async () => {
+step('an edit started from the hover keeps its tab stop after the diff is viewed, and saves no file', async () => {
   const link = workbench.hover().getByText(title);
   await workbench.point(squiggle(), link);
   await link.click();

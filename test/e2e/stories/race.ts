@@ -1,4 +1,4 @@
-/** Races in VS Code's window, on real nodes and a real PostgreSQL: from the Testing view to a squiggle, its steps, the fix and a pass. */
+/** Tests races in the VS Code UI on real nodes and PostgreSQL: from the Testing view to a failure, its fix and a passing run. */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync, rmSync } from 'node:fs';
@@ -70,7 +70,7 @@ end
   [raceFile]: mine,
 };
 
-/** The finding of the linter in `Hits.hit/1`. The race's lists it as a related place. */
+/** Locates the lint finding in `Hits.hit/1`, excluding the "Confirmed" row that the race diagnostic lists as related information. */
 const linted = () => problem('followed by').filter({ hasNotText: 'Confirmed' });
 
 const { XDG_CACHE_HOME, ELIXIR_ERL_OPTIONS } = labEnv;
@@ -101,7 +101,7 @@ step('races are listed without running any code, and a declined run runs none', 
   await dialog().waitFor({ state: 'hidden' });
 });
 
-step('Reproduce this race writes a second file, whose race appears and follows edits', async () => {
+step('Reproduce this race writes a second race file, and the Testing view tracks edits to it', async () => {
   await workbench.open('hits.ex');
   await workbench.underlined('warning').waitFor();
   await workbench.line('count + 1').getByText('insert').click();
@@ -125,7 +125,7 @@ step('Reproduce this race writes a second file, whose race appears and follows e
   assert.equal(existsSync(loaded), false);
 });
 
-step('a failure is a failed test, a squiggle on the stale read, and a page whose steps link to their lines', async () => {
+step('a failing race fails its test, underlines the stale read, and opens a page whose steps link to the code', async () => {
   await runItem('Hits.hit/1 with itself');
   await dialog().getByRole('button', { name: 'Run', exact: true }).click();
   await row(/Hits.hit\/1 with itself.*Failed/).waitFor(slow);
@@ -144,7 +144,7 @@ step('a failure is a failed test, a squiggle on the stale read, and a page whose
 });
 
 step(
-  'the squiggle follows its line, has the edits of the finding that it confirms, and is cleared when the fixed code passes',
+  'a race diagnostic moves with its line, offers the edits of the lint finding it confirms, and clears after a passing run',
   async () => {
     await workbench.line('defmodule Hits').click();
     for (const key of ['End', 'Enter']) await workbench.page.keyboard.press(key);
@@ -163,7 +163,7 @@ step(
   },
 );
 
-step('without the squiggle of the race, that of the linter is back', async () => {
+step('the lint finding returns when the fix is undone after the race diagnostic was cleared', async () => {
   await workbench.page.getByRole('tab', { name: /^hits\.ex/ }).click();
   await workbench.line(':ets.update_counter').click();
   await workbench.page.keyboard.press('Control+Z');
@@ -181,7 +181,7 @@ step('scenarios from the tests appear as they run, and their failure can be save
   await workbench.picture('race-from-tests');
 });
 
-step('after a fix the recorded call is another scenario, whose pass the page shows', async () => {
+step('Run again shows a pass when a fix has changed the scenario recorded from the tests', async () => {
   const fixed = files['lib/shop.ex'].replace(
     / {4}\[\[stock.*\n.*\n/,
     '    Shop.Repo.query!("UPDATE items SET stock = stock - 1 WHERE id = $1", [id])\n',
@@ -194,7 +194,7 @@ step('after a fix the recorded call is another scenario, whose pass the page sho
   writeProject({ 'lib/shop.ex': files['lib/shop.ex'] }, folder);
 });
 
-step('a race that checks none of the application is not green', async () => {
+step('a race that exercises no application code is marked as errored', async () => {
   const ets = 'race "no code of ours" do\n  a :ets.update_counter(:hits, :home, 1, {:home, 0})\n  nodes 1\nend\n';
   for (const name of readdirSync(path.join(folder, 'test/netsplit'))) rmSync(path.join(folder, 'test/netsplit', name));
   writeProject({ 'test/netsplit/foreign.race.exs': ets }, folder);
@@ -205,7 +205,7 @@ step('a race that checks none of the application is not green', async () => {
   await workbench.picture('race-unchecked');
 });
 
-step('a cancelled run keeps what it has found, and leaves no database', async () => {
+step('a cancelled run keeps its results so far and drops its scratch databases', async () => {
   const race = (name: string, call: string) => `race "${name}" do\n  ${call}\nend\n`;
   const calls = `version 2\n${race('first', 'crash Shelves.move(1)')}${race('second', 'a (Process.sleep(:infinity); Shop.sell(1))')}`;
   for (const name of readdirSync(path.join(folder, 'test/netsplit'))) rmSync(path.join(folder, 'test/netsplit', name));

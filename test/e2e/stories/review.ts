@@ -1,4 +1,4 @@
-/** The pages that commands open in VS Code's window: what is seen without scrolling, and where their links lead. */
+/** Tests the review and simulator pages in the VS Code UI: their layout and their links. */
 
 import assert from 'node:assert/strict';
 import type { FrameLocator } from 'playwright-core';
@@ -7,12 +7,11 @@ import { story, workbench } from '../window';
 
 const step = story('review', { settings: { 'workbench.colorTheme': 'Dark Modern' }, viewport: { width: 1440, height: 900 } });
 
-/** The page of the tab that is seen. */
 function shown(): FrameLocator {
   return workbench.page.frameLocator('iframe.webview:visible').frameLocator('iframe#active-frame');
 }
 
-step('the review begins with the verdict and what to do', async () => {
+step('the review starts with the verdict and the Do first section', async () => {
   await workbench.open('quorum.ex');
   await workbench.run('Netsplit: Review the Cluster');
   await shown()
@@ -36,7 +35,7 @@ step('a link of the review opens the file at its line', async () => {
   await workbench.page.getByRole('button', { name: /^Ln 42, Col 1/ }).waitFor();
 });
 
-step('the review is as it was left, and a rule is explained', async () => {
+step('the review keeps its expanded sections across tab switches, and a rule link opens its page', async () => {
   await workbench.page.locator('.tab', { hasText: 'Cluster Review' }).click();
   await shown().locator('#evidence > summary').click();
   await shown().locator('summary', { hasText: 'Node monitoring' }).click();
@@ -47,8 +46,8 @@ step('the review is as it was left, and a rule is explained', async () => {
   await workbench.page.locator('.tab.active', { hasText: 'nodedown-not-handled' }).waitFor();
 });
 
-step('the simulator shows network, play button and verdict at once', async () => {
-  // A page that is still loading takes no keys.
+step('the simulator shows the network, play button and verdict without scrolling', async () => {
+  // Focus an editor first: a webview that is still loading swallows key presses.
   await workbench.page.locator('.tab', { hasText: 'quorum.ex' }).click();
   await workbench.page.locator('.monaco-editor.focused[data-uri$="/quorum.ex"]').waitFor();
   await workbench.run('Netsplit: Simulate a Partition');
@@ -66,7 +65,7 @@ step('the simulator shows network, play button and verdict at once', async () =>
   await workbench.picture('simulator');
 });
 
-step('the pages are read in a light theme', async () => {
+step('the review and simulator pages switch to a light theme', async () => {
   await workbench.run('Preferences: Color Theme');
   await workbench.pick('Light Modern');
   await workbench.page.locator('.monaco-workbench.vs').waitFor();
@@ -77,7 +76,7 @@ step('the pages are read in a light theme', async () => {
   }
 });
 
-step('the review is there again, of the same project, when the window comes back', async () => {
+step('the review and its links survive a window reload', async () => {
   await reloadWithTab(workbench.page, 'Cluster Review');
   await workbench.page.locator('.tab', { hasText: 'Cluster Review' }).click();
   await shown()

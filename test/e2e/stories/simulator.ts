@@ -1,4 +1,4 @@
-/** The simulator in VS Code's window: it shows the scenario that was asked for last, whatever state its page was in. */
+/** Tests that the simulator shows the most recently requested scenario, whether its page was closed or hidden. */
 import type { FrameLocator } from 'playwright-core';
 import { story, workbench } from '../window';
 
@@ -12,7 +12,7 @@ function scenario(title: string) {
   return shown().locator(`.timeline svg[aria-label$="${title}"]`);
 }
 
-/** Puts the editor in front of the simulator, and takes the code action of the finding on this line. */
+/** Focuses quorum.ex and runs the simulator code action on the line that contains `code`. */
 async function simulateFinding(code: string): Promise<void> {
   await workbench.page.locator('.tab', { hasText: 'quorum.ex' }).click();
   await workbench.page.locator('.monaco-editor.focused[data-uri$="/quorum.ex"]').waitFor();
@@ -32,7 +32,7 @@ step('a second finding replaces the scenario while the simulator is in the backg
   await scenario('A majority of the visible nodes').waitFor();
 });
 
-step('a scenario that was delivered does not come again and undo what the user did since', async () => {
+step("returning to the simulator tab keeps the user's changes to the scenario", async () => {
   await shown().getByRole('button', { name: 'Crash n1' }).click();
   await shown().getByRole('button', { name: 'Restart n1' }).waitFor();
   await workbench.page.locator('.tab', { hasText: 'quorum.ex' }).click();

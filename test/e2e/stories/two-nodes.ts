@@ -1,4 +1,4 @@
-/** The tests on two nodes in VS Code's window: from the palette to a squiggle, its page and a fix. */
+/** Tests the Run the Tests on Two Nodes command in the VS Code UI: its diagnostic, result page and fix. */
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
@@ -12,7 +12,7 @@ const { XDG_CACHE_HOME, ELIXIR_ERL_OPTIONS } = labEnv;
 
 const settings = {
   'netsplit.race.env': { XDG_CACHE_HOME, ELIXIR_ERL_OPTIONS },
-  // The command would refuse it.
+  // This setting must not be passed on: the CLI rejects it for a two-node test run.
   'netsplit.drill.serial': true,
 };
 
@@ -23,7 +23,7 @@ const step = story('two nodes', {
   prepare: () => void writeProject({ ...twoNodesProject, 'test/codes_test.exs': '', '.vscode/settings.json': '{}' }, folder),
 });
 
-step('a run underlines the write, and opens its steps by node', async () => {
+step('a failing run adds a diagnostic and opens a page with the steps of each node', async () => {
   await workbench.open('plans.ex');
   await setFolderSettings('with the settings for two nodes', settings);
   await workbench.page.getByRole('tab', { name: /^Testing/ }).click();

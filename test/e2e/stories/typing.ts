@@ -1,4 +1,4 @@
-/** Typing, key by key: ordinary Elixir stays as it is typed, and a prefix brings up its snippet. */
+/** Types key by key, to check that completion leaves ordinary Elixir alone and that snippet prefixes complete. */
 import assert from 'node:assert/strict';
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
@@ -46,7 +46,7 @@ for (const name of fixtures) {
       await keyboard.type(line);
       // Keywords have a colour once Netsplit is running.
       if (index === 0) await workbench.editor.locator('.view-line span span:not(.mtk1)', { hasText: 'defmodule' }).waitFor();
-      // An empty answer is visible only after an explicit request.
+      // Trigger completion explicitly, so that an empty result shows "No suggestions" and can be awaited.
       await keyboard.press('Control+Space');
       await rows().or(workbench.completions().getByText('No suggestions')).filter({ visible: true }).first().waitFor();
       await keyboard.press('Enter');
@@ -57,7 +57,7 @@ for (const name of fixtures) {
   });
 }
 
-step('ra lists its family, which a further letter closes and a hyphen keeps', async () => {
+step('typing ra lists the ra-* snippets; continuing with rate dismisses them, and with ra-cl keeps them', async () => {
   const { keyboard } = workbench.page;
   await workbench.open('ledger.ex');
   await typePrefix('ra', 'ra-cluster');

@@ -13,7 +13,7 @@ suite('Assistants', () => {
     await remove(file);
   });
 
-  test('the editor starts the server of the tools itself, and they answer for the folder', async () => {
+  test('VS Code starts the MCP server, and its check tool reports findings in the workspace', async () => {
     await open(file, votes);
     await commands.executeCommand('workbench.mcp.startServer', 'netsplit.netsplit/Netsplit', { waitForLiveTools: true });
     const tool = await until(
@@ -27,7 +27,7 @@ suite('Assistants', () => {
     assert.match(text, /^lib\/for_the_assistant\.ex:\d+: error\[/);
   });
 
-  test('the tool race exists only once the user settings allow it', async () => {
+  test('the race tool appears only after mcp.allowRun is set in the user settings', async () => {
     const hasRace = () => lm.tools.some(({ name }) => name.startsWith('mcp_netsplit') && name.endsWith('_race'));
     const allow = async (value: true | undefined, target: ConfigurationTarget) =>
       workspace.getConfiguration().update('netsplit.mcp.allowRun', value, target);

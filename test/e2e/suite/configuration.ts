@@ -34,12 +34,12 @@ suite('Configuration', () => {
     await workspace.fs.delete(file);
   });
 
-  test('a rule that is turned off in .netsplit.json is silent, at once', async () => {
+  test('turning a rule off in .netsplit.json removes its findings without a restart', async () => {
     await write(name, `{ "rules": { "${quorum}": "off" } }`);
     await untilFindings(file, []);
   });
 
-  test('what is wrong in .netsplit.json is shown there, and what held before still holds', async () => {
+  test('an invalid .netsplit.json gets a diagnostic, and the last valid configuration stays in effect', async () => {
     await write(name, `{ "rules": { "${quorum}": "off" } }`);
     await untilFindings(file, []);
 
@@ -61,7 +61,7 @@ suite('Configuration', () => {
     );
   });
 
-  test('.netsplit.json is completed, explained and held to its schema', async () => {
+  test('.netsplit.json has completion, hovers and schema validation', async () => {
     await write(name, `{\n  "rules": {\n    "${quorum}": "error",\n    "no-such-rule": "off"\n  },\n  "exclude": ["/absolute"]\n}`);
     const { document } = await open(name);
     assert.equal(document.languageId, 'jsonc');
@@ -70,7 +70,7 @@ suite('Configuration', () => {
       const list = await commands.executeCommand<CompletionList>('vscode.executeCompletionItemProvider', ...at(line, character));
       return list.items.map(({ label }) => (typeof label === 'string' ? label : label.label));
     };
-    // The server of JSON starts with the first file of it.
+    // Poll, because the JSON language server starts only when the first JSON file is opened.
     await until(
       () => labels(2, 6),
       (found) => found.includes('clock-wall-elapsed'),
@@ -97,7 +97,7 @@ suite('Configuration', () => {
     assert.deepEqual(lines(false).sort(), [3, 5]);
   });
 
-  test('settings turn rules off, and Netsplit as a whole', async () => {
+  test('settings can turn off one rule or all of Netsplit', async () => {
     const settings = workspace.getConfiguration('netsplit', file);
     for (const [key, value] of [
       ['rules', { [quorum]: 'off' }],

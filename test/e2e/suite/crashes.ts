@@ -13,7 +13,7 @@ suite('Crashes', () => {
     await remove(file);
   });
 
-  test('a server that is killed is started again, and knows what is open and not saved', async () => {
+  test('a killed server restarts and receives the unsaved documents', async () => {
     const { document } = await open(file, votes);
     await untilFindings(document.uri, votesFindings);
     const edit = new WorkspaceEdit();

@@ -29,7 +29,7 @@ suite('Design', () => {
     if (await isThere(knowledge)) await remove(knowledge);
   });
 
-  test('a situation that is given opens a page of its own; the simulator is one page, whatever it begins with', async () => {
+  test('each netsplit.design call opens a new page, while netsplit.simulate reuses one', async () => {
     for (const count of [1, 2]) {
       await commands.executeCommand('netsplit.design', { kind: 'cart', offline: true });
       await until(
@@ -67,7 +67,7 @@ suite('Design', () => {
   });
 });
 
-suite('What was learned', () => {
+suite('Learnings', () => {
   const file = 'lib/votes.ex';
 
   teardown(async () => {
@@ -77,7 +77,7 @@ suite('What was learned', () => {
     for (const name of [file, knowledge, 'docs/learned.md']) if (await isThere(name)) await remove(name);
   });
 
-  test('a finding is written down with its code, wrong and right', async () => {
+  test('netsplit.learn records a finding with its wrong and corrected code', async () => {
     const { document } = await open(file, votes);
     await untilFindings(document.uri, votesFindings);
     await commands.executeCommand('netsplit.learn', { rule: quorum, uri: document.uri.toString(), line: 3 });
@@ -87,7 +87,7 @@ suite('What was learned', () => {
     assert.match(text, /\*\*Wrong\*\*[\s\S]*div\(length\(replicas\), 2\)\n[\s\S]*\*\*Right\*\*[\s\S]*div\(length\(replicas\), 2\) \+ 1/);
   });
 
-  test('what others wrote stays, with its line ends, and what is written again is replaced', async () => {
+  test('netsplit.learn preserves existing text and line endings, and is idempotent', async () => {
     const theirs = '# Ours\r\n\r\nKept  \r\n';
     await write(knowledge, theirs);
     await commands.executeCommand('netsplit.learn', { rule: quorum });
@@ -96,7 +96,7 @@ suite('What was learned', () => {
     assert.doesNotMatch(once, /[^\r]\n/);
     await commands.executeCommand('netsplit.learn', { rule: quorum });
     assert.equal(await textOf(knowledge), once);
-    // Lines that end in several ways are left as they are, to the byte.
+    // Mixed line endings are preserved byte for byte.
     await write(knowledge, `Mixed\r\n\n${theirs}`);
     await until(
       async () => (await workspace.openTextDocument(fileAt(knowledge))).getText().startsWith('Mixed'),
@@ -109,7 +109,7 @@ suite('What was learned', () => {
     assert.match(mixed, /Distributed Systems Gotchas/);
   });
 
-  test('the setting names the file', async () => {
+  test('learnings.path selects the file, and cannot point outside the workspace', async () => {
     await workspace.getConfiguration('netsplit').update('learnings.path', 'docs/learned.md', ConfigurationTarget.Workspace);
     await commands.executeCommand('netsplit.learn', { rule: quorum });
     assert.match(await textOf('docs/learned.md'), /Distributed Systems Gotchas/);
@@ -119,7 +119,7 @@ suite('What was learned', () => {
     assert.equal(await isThere('../outside.md'), false);
   });
 
-  test('a file that is read-only stays as it is', async () => {
+  test('a read-only learnings file is left unchanged', async () => {
     await write(knowledge, '# Ours\n');
     await workspace.getConfiguration('files').update('readonlyInclude', { [`**/${knowledge}`]: true }, ConfigurationTarget.Workspace);
     await commands.executeCommand('netsplit.learn', { rule: quorum });
@@ -130,14 +130,14 @@ suite('What was learned', () => {
     );
   });
 
-  test('a file that is no text stays as it is', async () => {
+  test('a learnings file with invalid UTF-8 is left unchanged', async () => {
     const bytes = new Uint8Array([0x23, 0x20, 0xc3, 0x28, 0x0a]);
     await workspace.fs.writeFile(fileAt(knowledge), bytes);
     await commands.executeCommand('netsplit.learn', { rule: quorum });
     assert.deepEqual([...(await workspace.fs.readFile(fileAt(knowledge)))], [...bytes]);
   });
 
-  test('a file with changes of the user is edited and not saved', async () => {
+  test('a learnings file with unsaved changes is edited but not saved', async () => {
     const editor = await open(knowledge, '# Ours\n');
     await until(
       () => editor.document.getText(),
@@ -153,7 +153,7 @@ suite('What was learned', () => {
     assert.equal(editor.document.getText(), '# Ours\nNot yet.\n');
   });
 
-  test('a symptom that is given opens its investigation, and a diagnosis takes the same page', async () => {
+  test('netsplit.investigate opens a page that netsplit.diagnose then reuses', async () => {
     const titles = () => pages('diagnosis').map(({ label }) => label);
     await commands.executeCommand('netsplit.investigate', { symptom: 'duplicate-leaders' });
     await until(titles, (shown) => shown.join() === 'Bug Investigation', 'the investigation');

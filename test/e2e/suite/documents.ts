@@ -10,7 +10,7 @@ import { fix, mended, quorum, votes, votesFindings } from './texts';
 suite('Documents', () => {
   teardown(closeAll);
 
-  test('a document that is not yet a file', async () => {
+  test('an untitled document gets findings and quick fixes', async () => {
     const document = await workspace.openTextDocument({ language: 'elixir', content: votes });
     await window.showTextDocument(document);
     await untilFindings(document.uri, votesFindings);
@@ -18,7 +18,7 @@ suite('Documents', () => {
     await untilFindings(document.uri, [`2 ${quorum}`]);
   });
 
-  test('a file outside of the folder', async () => {
+  test('a file outside the workspace gets findings', async () => {
     const outside = mkdtempSync(path.join(tmpdir(), 'netsplit-outside-'));
     try {
       const { document } = await open(path.join(outside, 'votes.ex'), votes);
@@ -28,7 +28,7 @@ suite('Documents', () => {
     }
   });
 
-  test('lines that end in carriage return and line feed', async () => {
+  test('quick fixes preserve CRLF line endings', async () => {
     const { document } = await open('lib/windows.ex', votes.replaceAll('\n', '\r\n'));
     assert.equal(document.eol, EndOfLine.CRLF);
     await untilFindings(document.uri, votesFindings);
@@ -40,7 +40,7 @@ suite('Documents', () => {
     await remove('lib/windows.ex');
   });
 
-  test('a file of nearly 2 MiB, with findings at its very end', async () => {
+  test('findings at the end of a file of nearly 2 MiB are reported', async () => {
     const filler = 'defmodule Shop.Filler do\n  def add(a, b), do: a + b\nend\n';
     const count = Math.floor((2 * 1024 * 1024 - votes.length) / filler.length);
     const { document } = await open('lib/large.ex', filler.repeat(count) + votes);
@@ -52,7 +52,7 @@ suite('Documents', () => {
     await remove('lib/large.ex');
   });
 
-  test('typing in bursts leaves no finding of a text that is gone', async () => {
+  test('rapid edits leave no stale findings', async () => {
     const { document } = await open('lib/burst.ex', votes);
     await untilFindings(document.uri, votesFindings);
     for (let round = 0; round < 20; round++) {

@@ -1,4 +1,4 @@
-/** The editor as the tests use it. */
+/** Helpers that drive VS Code from inside the extension host. */
 import assert from 'node:assert/strict';
 import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
@@ -17,14 +17,14 @@ import {
 
 const limit = 120_000;
 
-/** The folder that is open. */
+/** Returns the first workspace folder. */
 export function folder(): Uri {
   const uri = workspace.workspaceFolders?.[0]?.uri;
   assert.ok(uri, 'No folder is open.');
   return uri;
 }
 
-/** A file of the open folder, or one with an absolute path. */
+/** Returns the URI of a path that is absolute or relative to the workspace folder. */
 export function fileAt(file: string): Uri {
   return path.isAbsolute(file)
     ? Uri.file(file).with({ scheme: folder().scheme, authority: folder().authority })
@@ -41,7 +41,7 @@ export async function remove(file: string): Promise<void> {
   await workspace.fs.delete(fileAt(file));
 }
 
-/** Opens a file, with this text if it is to be a new one. */
+/** Opens a file, first writing `text` to it if given. */
 export async function open(file: string, text?: string): Promise<TextEditor> {
   if (text !== undefined) await write(file, text);
   return window.showTextDocument(fileAt(file), { preview: false });
@@ -60,7 +60,7 @@ export function ruleOf({ code }: Diagnostic): string {
   return String(typeof code === 'object' ? code.value : code);
 }
 
-/** Findings of a document as lines, counted from 1, and rules. */
+/** Returns the document's findings as sorted "LINE RULE" strings, with 1-based lines. */
 export function findings(uri: Uri): readonly string[] {
   const own = languages.getDiagnostics(uri).filter(({ source }) => source === 'netsplit');
   return own.map((diagnostic) => `${diagnostic.range.start.line + 1} ${ruleOf(diagnostic)}`).sort();
@@ -76,7 +76,7 @@ export function untilFindings(uri: Uri, expected: readonly string[]): Promise<re
   );
 }
 
-/** Reads until the value is accepted; rejects with the last one. */
+/** Polls `read` until `accept` passes. On timeout, throws an error that includes the last value. */
 export async function until<T>(read: () => T | PromiseLike<T>, accept: (value: T) => boolean, what: string): Promise<T> {
   const end = Date.now() + limit;
   for (;;) {
@@ -87,12 +87,12 @@ export async function until<T>(read: () => T | PromiseLike<T>, accept: (value: T
   }
 }
 
-/** The actions that a person is offered at a line, counted from 1. */
+/** Returns the quick fixes at a 1-based line. */
 export async function actionsAt({ uri, lineAt }: TextDocument, line: number): Promise<readonly CodeAction[]> {
   return commands.executeCommand('vscode.executeCodeActionProvider', uri, lineAt(line - 1).range, CodeActionKind.QuickFix.value);
 }
 
-/** Takes one of the actions at a line, once it is offered. */
+/** Waits for the code action with this title at a 1-based line, and applies its edit. */
 export async function take(document: TextDocument, line: number, title: string): Promise<void> {
   const actions = await until(
     () => actionsAt(document, line),

@@ -7,7 +7,7 @@ import { closeAll, fileAt, open, remove, ruleOf, until, untilFindings } from './
 suite('Findings', () => {
   suiteTeardown(closeAll);
 
-  test('an Elixir file starts the extension, without any other extension for Elixir', async () => {
+  test('opening an Elixir file activates the extension when no other Elixir extension is installed', async () => {
     const speakers = extensions.all.filter(({ packageJSON }) =>
       packageJSON.contributes?.languages?.some((language: { readonly id: string }) => language.id === 'elixir'),
     );
@@ -24,7 +24,7 @@ suite('Findings', () => {
     );
   });
 
-  test('without one, lines can be commented out', async () => {
+  test('line comments work without another Elixir extension', async () => {
     const { document } = await open('lib/inventory/scratch.ex', 'count(acks)\n');
     await commands.executeCommand('editor.action.commentLine');
     assert.equal(document.getText(), '# count(acks)\n');
@@ -32,14 +32,14 @@ suite('Findings', () => {
     await remove('lib/inventory/scratch.ex');
   });
 
-  test('every file of the example has its findings where they belong', async () => {
+  test("the example's Elixir files have the expected findings at the expected lines", async () => {
     for (const [file, expected] of expectedFindings()) {
       await open(file);
       await untilFindings(fileAt(file), expected);
     }
   });
 
-  test('a finding names its page, its range and the other end', async () => {
+  test('a diagnostic has a range, a link to its rule page and a related location', async () => {
     const { document } = await open('lib/inventory/quorum.ex');
     const [finding] = await until(
       () => languages.getDiagnostics(document.uri).filter((diagnostic) => ruleOf(diagnostic) === 'quorum-half-is-not-majority'),
@@ -55,7 +55,7 @@ suite('Findings', () => {
     assert.equal(document.getText(other.location.range), 'div(cluster_size, 2)');
   });
 
-  test('files that are not Elixir have theirs, in every language that they open in', async () => {
+  test('vm.args, YAML files and Dockerfiles get findings', async () => {
     const files = {
       'rel/canary/vm.args.eex': '-name canary@inventory.internal\n-setcookie pYSQXPnK7mk\n',
       'deploy/canary.yaml':
@@ -72,7 +72,7 @@ suite('Findings', () => {
     for (const file of Object.keys(files)) await remove(file);
   });
 
-  test('the pointer shows why it matters, and the fix', async () => {
+  test('the hover explains the finding and links to its fix', async () => {
     const { document } = await open('lib/inventory/quorum.ex');
     const hovers = await until(
       () => commands.executeCommand<Hover[]>('vscode.executeHoverProvider', document.uri, new Position(8, 6)),
@@ -87,7 +87,7 @@ suite('Findings', () => {
   });
 });
 
-/** By file: lines and rules, of the Elixir files only. */
+/** Reads NETSPLIT_EXPECTED into "LINE RULE" strings by file, for Elixir files only. */
 function expectedFindings(): ReadonlyMap<string, readonly string[]> {
   const { NETSPLIT_EXPECTED: table = '' } = process.env;
   const rows = readFileSync(table, 'utf8')

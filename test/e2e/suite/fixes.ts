@@ -6,7 +6,7 @@ import { fix, quorum, votes, votesFindings } from './texts';
 
 const file = 'lib/votes.ex';
 
-/** A finding with a safe fix, to stand below the others. */
+/** Code with a finding that has a safe fix. Tests append it to `votes`. */
 const members = `defmodule Shop.Members do
   def check(server), do: {:ok, _all} = :ra.members(server)
 end
@@ -33,13 +33,13 @@ suite('Fixes', () => {
     await remove(file);
   });
 
-  test('a quick fix mends one finding', async () => {
+  test('a quick fix changes only its own finding', async () => {
     await take(document, 2, fix);
     assert.equal(document.getText(), votes.replace(', 2)', ', 2) + 1'));
     await untilFindings(document.uri, [`3 ${quorum}`]);
   });
 
-  test('a safe fix is the preferred one', async () => {
+  test('only a safe fix is marked as preferred', async () => {
     await addMembers(document);
     const actions = [...(await actionsAt(document, 2)), ...(await actionsAt(document, 6))];
     assert.deepEqual(
@@ -67,7 +67,7 @@ suite('Fixes', () => {
     await untilFindings(document.uri, votesFindings);
   });
 
-  test('saving applies all safe fixes where the settings ask for it', async () => {
+  test('codeActionsOnSave applies all safe fixes', async () => {
     await addMembers(document);
     const settings = workspace.getConfiguration('editor', document);
     await settings.update('codeActionsOnSave', { 'source.fixAll.netsplit': 'explicit' }, ConfigurationTarget.Workspace);

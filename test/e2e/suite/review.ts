@@ -11,7 +11,7 @@ const reviews = (): readonly string[] =>
 suite('Review', () => {
   teardown(closeAll);
 
-  test('the command shows the review of the project as a page, and the next one takes its place', async () => {
+  test('netsplit.review opens one page and reuses it', async () => {
     await open('lib/inventory/leader.ex');
     await commands.executeCommand('netsplit.review');
     await until(reviews, (shown) => shown.length === 1, 'the page');
@@ -19,7 +19,7 @@ suite('Review', () => {
     await until(reviews, (shown) => shown.length === 1, 'the page');
   });
 
-  test('without an open file it is the project of the folder', async () => {
+  test('netsplit.review works without an open file', async () => {
     await commands.executeCommand('netsplit.review');
     await until(reviews, (shown) => shown.length === 1, 'the page');
   });

@@ -1,26 +1,26 @@
-/** What VS Code calls in its extension host. */
+/** The test entry point that VS Code calls in its extension host. */
 import { writeFileSync } from 'node:fs';
 import Mocha from 'mocha';
 
-/** How one test went; `error` is absent when it passed. */
+/** The outcome of one test. `error` is absent if it passed. */
 export interface Result {
   readonly title: string;
-  /** How long it took, in milliseconds. */
+  /** Duration in milliseconds. */
   readonly took: number;
   readonly error?: string;
 }
 
-/** What the tests have written when they were ended, or had ended. */
+/** The content of the results file, which is rewritten before each test and at the end. */
 export interface Results {
-  /** The test that was running. */
+  /** The title of the test in progress. Absent once all tests have finished. */
   readonly running?: string;
   readonly results: readonly Result[];
 }
 
-/** Runs all tests and writes how they went to the file that NETSPLIT_RESULTS names, test by test; rejects when one failed. */
+/** Runs all tests, and keeps the file named by NETSPLIT_RESULTS up to date. Rejects if a test failed. */
 export async function run(): Promise<void> {
   const mocha = new Mocha({ ui: 'tdd', timeout: 180_000, reporter: Mocha.reporters.Base });
-  // `suite` and `test` exist from here on.
+  // Defines Mocha's globals `suite` and `test`, which the imports below need.
   mocha.suite.emit(Mocha.Suite.constants.EVENT_FILE_PRE_REQUIRE, globalThis, '', mocha);
   await import('./findings');
   await import('./fixes');

@@ -12,7 +12,7 @@ suite('Server', () => {
     await remove(file);
   });
 
-  test('it is restarted by the command, and finds what it found', async () => {
+  test('netsplit.restartServer clears the findings and reports them again', async () => {
     const { document } = await open(file, votes);
     await untilFindings(document.uri, votesFindings);
     const counts: number[] = [];
@@ -29,7 +29,7 @@ suite('Server', () => {
     }
   });
 
-  test('it formats nothing, renames nothing and leads nowhere: that is for others', async () => {
+  test('the server provides no formatting, definitions, references or rename', async () => {
     const { document } = await open(file, votes);
     await untilFindings(document.uri, votesFindings);
     const at = new Position(1, 8);
@@ -41,7 +41,7 @@ suite('Server', () => {
     assert.equal(rename?.size ?? 0, 0);
   });
 
-  test('what to report of a defect is copied: versions, settings and state, and nothing of the user', async () => {
+  test('netsplit.copyDebugInfo copies the version, settings and server state, but no user paths', async () => {
     const { document } = await open(file, votes);
     await untilFindings(document.uri, votesFindings);
     await workspace.getConfiguration('netsplit').update('learnings.path', 'secret/learnings.md', ConfigurationTarget.Workspace);
@@ -57,7 +57,7 @@ suite('Server', () => {
     }
   });
 
-  test('what VS Code and the server say to each other is in the log where the setting asks for it', async () => {
+  test('trace.server writes LSP messages to the log', async () => {
     const { document } = await open(file, votes);
     await untilFindings(document.uri, votesFindings);
     const settings = workspace.getConfiguration('netsplit');

@@ -12,7 +12,7 @@ suite('Tasks', () => {
     await remove('.vscode/tasks.json');
   });
 
-  test('a task is offered for the folder, which runs the package of the project', async () => {
+  test("the folder gets a check task that runs the project's netsplit through npx", async () => {
     const [task, ...others] = await tasks.fetchTasks({ type: 'netsplit' });
     assert.ok(task && others.length === 0);
     assert.equal(task.name, 'check .');
@@ -21,7 +21,7 @@ suite('Tasks', () => {
     assert.deepEqual(task.execution.args, ['--no', '--', 'netsplit', 'check', '--format', 'concise', '--no-progress', '.']);
   });
 
-  test('what the command line prints becomes problems of files that are not open', async () => {
+  test('the problem matcher turns CLI output into problems in unopened files', async () => {
     const { NETSPLIT_CLI: cli = '' } = process.env;
     const uri = await write(file, votes);
     const own = { type: 'netsplit', label: 'lint lib', executable: ['node', cli], paths: ['lib'], problemMatcher: '$netsplit' };
@@ -46,7 +46,7 @@ suite('Tasks', () => {
   });
 });
 
-/** Line and column, counted from 1, severity and rule. */
+/** Returns the file's diagnostics as sorted "LINE:COLUMN SEVERITY RULE" strings, 1-based. */
 function problems(uri: Uri): readonly string[] {
   const severities = ['error', 'warning', 'info', 'hint'];
   return languages

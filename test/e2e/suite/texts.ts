@@ -11,5 +11,5 @@ export const quorum = 'quorum-half-is-not-majority';
 export const fix = 'Require one more than half';
 export const votesFindings = [`2 ${quorum}`, `3 ${quorum}`];
 
-/** The text without its mistakes. */
+/** `votes` with both findings fixed. */
 export const mended = votes.replaceAll(', 2)', ', 2) + 1');

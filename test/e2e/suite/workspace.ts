@@ -8,7 +8,7 @@ const file = 'lib/never_opened.ex';
 
 suite('Workspace', () => {
   suiteTeardown(async () => {
-    // What the command asked for holds as long as the server runs.
+    // netsplit.lintWorkspace stays in effect until the server restarts.
     await commands.executeCommand('netsplit.restartServer');
   });
 
@@ -18,7 +18,7 @@ suite('Workspace', () => {
     await remove(file);
   });
 
-  test('files that are not open have findings where the settings ask for them', async () => {
+  test('workspaceDiagnostics turns findings in unopened files on and off', async () => {
     const uri = await write(file, votes);
     await open('lib/inventory/quorum.ex');
     const settings = workspace.getConfiguration('netsplit');
@@ -30,7 +30,7 @@ suite('Workspace', () => {
     }
   });
 
-  test('the command lints every file, and keeps their findings up to date', async () => {
+  test('netsplit.lintWorkspace lints unopened files and keeps their findings up to date', async () => {
     const uri = await write(file, votes);
     const summary = await commands.executeCommand<{ readonly ended: string; readonly findings: number }>('netsplit.lintWorkspace');
     assert.equal(summary.ended, 'complete');

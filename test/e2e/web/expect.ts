@@ -1,16 +1,16 @@
-/** What Node's `assert` does, where there is no Node. */
+/** Assertions for the web worker, which has no `node:assert`. */
 
 const limit = 50_000;
 
 declare function setTimeout(callback: () => void, milliseconds: number): unknown;
 
-/** Throws unless both are the same data. */
+/** Throws unless both values serialize to the same JSON. */
 export function same(actual: unknown, expected: unknown): void {
   const [found, wanted] = [JSON.stringify(actual), JSON.stringify(expected)];
   if (found !== wanted) throw new Error(`Expected ${wanted}, not ${found}`);
 }
 
-/** Reads until the value is the expected one; rejects with the last one. */
+/** Polls `read` until it returns `expected`. On timeout, throws an error that includes the last value. */
 export async function until(what: string, read: () => unknown, expected: unknown): Promise<void> {
   const end = Date.now() + limit;
   while (JSON.stringify(read()) !== JSON.stringify(expected)) {

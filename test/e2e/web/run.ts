@@ -1,4 +1,4 @@
-/** The extension in a browser's worker: nothing of Node is here, and files are read through VS Code. */
+/** Tests the extension in a web worker, where there are no Node APIs and files are read through VS Code. */
 import {
   type CodeAction,
   type CompletionList,
@@ -18,7 +18,7 @@ import { semanticTokenTypes } from '../../../core/workspace/protocol';
 import { fix, mended, quorum, votes, votesFindings } from '../suite/texts';
 import { same, until } from './expect';
 
-/** How one test went; `error` is absent when it passed. */
+/** The outcome of one test. `error` is absent if it passed. */
 export interface Result {
   readonly title: string;
   readonly error?: string;
@@ -29,7 +29,7 @@ const file = Uri.joinPath(folder, 'lib/votes.ex');
 const configuration = Uri.joinPath(folder, '.netsplit.json');
 
 const tests: Readonly<Record<string, () => Promise<void>>> = {
-  async 'it runs in a browser, in a folder that is no folder of a disk'() {
+  async 'the tests run in a browser, on a virtual file system'() {
     same(env.uiKind, UIKind.Web);
     same(env.remoteName ?? 'none', 'none');
     same(
@@ -52,7 +52,7 @@ const tests: Readonly<Record<string, () => Promise<void>>> = {
     await until('findings', () => findings(file), votesFindings);
   },
 
-  async 'quick fixes mend the text'() {
+  async 'quick fixes edit the text and clear the findings'() {
     const document = await workspace.openTextDocument(file);
     for (const line of [1, 2]) {
       const actions = await commands.executeCommand<CodeAction[]>('vscode.executeCodeActionProvider', file, document.lineAt(line).range);
@@ -64,7 +64,7 @@ const tests: Readonly<Record<string, () => Promise<void>>> = {
     await until('findings', () => findings(file), []);
   },
 
-  async 'Elixir is coloured, and its first word as a keyword'() {
+  async 'semantic tokens mark defmodule as a keyword'() {
     const tokens = await commands.executeCommand<SemanticTokens>('vscode.provideDocumentSemanticTokens', file);
     same([...tokens.data.slice(0, 4)], [0, 0, 'defmodule'.length, semanticTokenTypes.indexOf('keyword')]);
   },
@@ -116,7 +116,7 @@ const tests: Readonly<Record<string, () => Promise<void>>> = {
 declare const location: { readonly origin: string };
 declare function fetch(url: string, options: { readonly method: string; readonly body: string }): Promise<unknown>;
 
-/** Runs all tests and posts how they went. */
+/** Runs all tests and posts their results to the test's web server. */
 export async function run(): Promise<void> {
   const results: Result[] = [];
   for (const [title, body] of Object.entries(tests)) {
@@ -135,7 +135,7 @@ async function write(uri: Uri, text: string): Promise<void> {
   await workspace.fs.writeFile(uri, new TextEncoder().encode(text));
 }
 
-/** Findings as lines, counted from 1, and rules. */
+/** Returns the document's findings as sorted "LINE RULE" strings, with 1-based lines. */
 function findings(uri: Uri): readonly string[] {
   const own = languages.getDiagnostics(uri).filter(({ source }) => source === 'netsplit');
   return own.map(({ range, code }) => `${range.start.line + 1} ${typeof code === 'object' ? code.value : code}`).sort();

@@ -1,5 +1,5 @@
-# Checks the code that is generated: elixir compile.exs EBIN STUB… -- FILE…. Settings have to
-# be read, and nothing may warn.
+# Compiles generated code: elixir compile.exs EBIN STUB… -- FILE…. Fails if a config file
+# cannot be read, or on any warning.
 [ebin | rest] = System.argv()
 {stubs, ["--" | files]} = Enum.split_while(rest, &(&1 != "--"))
 

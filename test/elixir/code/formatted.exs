@@ -1,6 +1,6 @@
 # Raises if an Elixir file is not formatted: elixir formatted.exs FOLDER…
 
-# As Ecto exports them to the formatter of a project.
+# The formatter settings that Ecto exports to projects.
 locals = [from: 2, add: 2, add: 3, create: 1, create: 2, execute: 2]
 
 for folder <- System.argv(),

@@ -16,7 +16,7 @@ defmodule InputsTest do
   defp cached(MyApp.PubsubCacheCache = cache, key, load), do: cache.get(key, load)
   defp cached(cache, key, load), do: cache.get(key, 60_000, load)
 
-  # A process that has crashed on what it was sent does not answer.
+  # Checks that the process still answers, so it has not crashed on an earlier message.
   defp survives!(pid), do: :sys.get_state(pid)
 
   for cache <- [MyApp.LocalCacheOther, MyApp.PubsubCache, MyApp.PubsubCacheCache] do
@@ -47,7 +47,7 @@ defmodule InputsTest do
     assert catch_exit(Cache.get(1, &exit/1)) == 1
   end
 
-  test "another message on the topic loses neither copies nor counts" do
+  test "the cache and the counters survive an unrelated message on their topic" do
     for {module, topic} <- [
           {MyApp.PubsubCache, "pubsub_cache"},
           {MyApp.CountersPerNodeOther, "counters_per_node_other"}
@@ -59,7 +59,7 @@ defmodule InputsTest do
     end
   end
 
-  test "a key is compared, not taken for a pattern" do
+  test "counter keys are compared literally, not as match patterns" do
     alias MyApp.{CountersPerNodeOther, CountersPerNodeRate}
     start_supervised!(CountersPerNodeOther)
     keys = [1, :_, {:page, 1}, %{page: 1}, %{page: 1, part: 2}]
@@ -71,7 +71,7 @@ defmodule InputsTest do
     assert CountersPerNodeRate.check(%{user: 1}) == :ok
   end
 
-  test "a node refuses a client that has used its share, and no other" do
+  test "the per-node limiter refuses only the client that has used its share" do
     alias MyApp.SharePerNodeOther, as: Limiter
     start_supervised!(Limiter)
 
@@ -82,14 +82,14 @@ defmodule InputsTest do
     assert Limiter.check({10, 0, 0, 2}) == :ok
   end
 
-  test "a topic that is no string fails in the caller, not in the relay of every node" do
+  test "a non-string topic fails in the caller, not in every node's relay" do
     Application.put_env(:my_app, :region, "eu")
     pid = start_supervised!(MyApp.RelayOther)
     assert_raise FunctionClauseError, fn -> apply(MyApp.RelayOther, :broadcast, [:news, 1]) end
     survives!(pid)
   end
 
-  test "an unknown request leaves an entity its state" do
+  test "an entity keeps its state after an unknown request" do
     alias MyApp.HashRingOther, as: Rooms
     start_supervised!({Registry, keys: :unique, name: Rooms.Registry})
     start_supervised!({DynamicSupervisor, name: Rooms.Supervisor})
@@ -99,7 +99,7 @@ defmodule InputsTest do
     assert Rooms.call(1, {:get, :colour}) == :red
   end
 
-  test "the keeper outlives a list of ids that cannot be read, and entities that cannot start" do
+  test "the keeper survives a failing id lookup and entities that cannot start" do
     for ids <- [fn -> raise "the database is down" end, fn -> [1, 2] end] do
       pid = start_supervised!({MyApp.HashRingAlways.Keeper, ids})
       log = capture_log(fn -> send(pid, :start) && survives!(pid) end)
@@ -137,7 +137,7 @@ defmodule InputsTest do
     assert_receive {:DOWN, ^monitor, :process, _pid, :shutdown}, 60_000
   end
 
-  test "what a change raises reaches the caller as it is, and the value stays" do
+  test "an exception in an update reaches the caller and leaves the value unchanged" do
     Application.put_env(:mnesia, :dir, ~c"mnesia-inputs")
     Application.put_env(:my_app, :mnesia_nodes, [node()])
     on_exit(fn -> :mnesia.stop() && File.rm_rf!("mnesia-inputs") end)

@@ -43,7 +43,7 @@ defmodule KindsTest do
     assert Enum.map([:bob, :cy, :di], &scores.rank(:week, &1)) == [1, 3, nil]
   end
 
-  test "a repeat gets the first result, unless that was an error" do
+  test "a repeated request gets the first result, unless that was an error" do
     start_supervised!(keys = MyApp.DeltaCrdtIdempotency)
     results = for result <- [error: 1, ok: 2, ok: 3], do: keys.once("a", fn -> result end)
     assert results == [error: 1, ok: 2, ok: 2]

@@ -1,4 +1,4 @@
-# Generated code on real nodes, beyond a partition, which the generated tests show.
+# Tests generated :ra code beyond the partition case, which the generated tests cover.
 defmodule NodesTest do
   use ExUnit.Case, async: false
 
@@ -6,7 +6,7 @@ defmodule NodesTest do
 
   @moduletag timeout: 120_000
 
-  test "a retry after 100,000 other commands changes nothing, and an unknown command neither" do
+  test "a retry after 100,000 other commands and an unknown command leave the state unchanged" do
     apply = fn command, index, state ->
       meta = %{index: index, system_time: index}
       result = RaInventory.Machine.apply(meta, command, state)
@@ -134,7 +134,7 @@ defmodule NodesTest do
       fences = fn -> Enum.map(nodes, &on.(cluster, &1, RaLeader, :fence, [])) end
       PeerCluster.eventually!(fn -> Enum.sort(fences.()) == [1, nil, nil] end)
 
-      # Of two that saw the same version, one is refused.
+      # Two writers saw the same version, so one is refused.
       assert {:ok, 1} = on.(cluster, a, RaOther, :put, ["p1", "colour", 0, :red])
       assert {:error, {:changed, 1}} = on.(cluster, b, RaOther, :put, ["p2", "colour", 0, :blue])
 
@@ -148,7 +148,7 @@ defmodule NodesTest do
       assert {:ok, 6} = on.(cluster, c, RaInventory, :available, ["seat"])
       assert {:ok, {1, :red}} = on.(cluster, c, RaOther, :fetch, ["colour"])
 
-      # The disk of c is lost with everything on it: c stays out until somebody says so.
+      # Node c loses its disk, and stays out of the cluster until it is added again.
       sync(cluster)
       data = on.(cluster, c, :ra_env, :data_dir, [])
       cluster = PeerCluster.kill(cluster, c)
@@ -166,7 +166,7 @@ defmodule NodesTest do
     end
   end
 
-  test "many groups decide, each without one of its nodes, and those that follow read without any" do
+  test "Raft groups tolerate the loss of one node, and followers read without a majority" do
     directory = Path.join(System.tmp_dir!(), "groups-#{System.pid()}")
     on_exit(fn -> File.rm_rf!(directory) end)
     nodes = [a, b, c] = for i <- 2..4, do: :"n#{i}@127.0.0.#{i}"

@@ -1,6 +1,6 @@
 # Generated code that needs nothing but Erlang/OTP, on real nodes that are cut, killed and started again.
 
-# What the code is asked to do: every node needs these functions.
+# Callbacks that the tests pass to the generated code. Every node needs this module.
 {:module, _name, work, _result} =
   defmodule Work do
     def add_one(number), do: (number || 0) + 1
@@ -14,7 +14,7 @@
     def request(client, times),
       do: for(_ <- 1..times, do: MyApp.CountersPerNodeRate.check(client) == :ok)
 
-    # Many at a time, as requests are.
+    # Runs concurrently, like real requests.
     def fill(numbers) do
       numbers
       |> Task.async_stream(&MyApp.RingCopiesOther.update(&1, fn _new -> 1 end), timeout: 60_000)
@@ -27,7 +27,7 @@
       |> Enum.reject(&match?({:ok, {_number, 1}}, &1))
     end
 
-    # What it hears stays in its mailbox.
+    # Received messages stay in the process's mailbox.
     def listen(topic) do
       :ok = Phoenix.PubSub.subscribe(MyApp.PubSub, topic)
       Process.sleep(:infinity)
@@ -105,7 +105,7 @@ defmodule OtpTest do
     assert [] = missing.(cluster, d)
   end
 
-  test "10,000 processes that nobody calls run once, after a cut and after the loss of a node",
+  test "each of 10,000 always-on processes runs once after a cut and after a node loss",
        %{cluster: cluster, nodes: [a, b, c] = nodes} do
     alias MyApp.HashRingAlways, as: Ring
 
@@ -143,7 +143,7 @@ defmodule OtpTest do
     for child <- children, do: PeerCluster.start_child(cluster, a, child)
     assert [:ok] = call(cluster, a, Work, :ask, [1..100])
 
-    # All calls wait behind the news of the move.
+    # All calls are queued behind the message that announces the move.
     pids = for id <- 1..100, do: elem(call(cluster, a, Rooms, :start, [id]), 1)
     for pid <- pids, do: call(cluster, a, :sys, :suspend, [pid])
     for pid <- pids, news <- [:stray, :moved], do: call(cluster, a, :erlang, :send, [pid, news])
@@ -165,7 +165,7 @@ defmodule OtpTest do
     assert {:ok, 1} = Slots.take("ann", 1)
   end
 
-  test "what a node tells of itself reaches all, also those that were cut off, and goes with it",
+  test "gossip entries reach all nodes, also after a cut, and disappear with their node",
        %{cluster: cluster, nodes: [a, b, c] = nodes} do
     for node <- [a, b], do: PeerCluster.start_child(cluster, node, GossipOther)
     on = fn cluster, node, function, args -> call(cluster, node, GossipOther, function, args) end
@@ -241,7 +241,7 @@ defmodule OtpTest do
 
     assert [true] = call(cluster, b, Work, :request, ["bob", 1])
 
-    # What has not changed is not sent again.
+    # Unchanged counts are not sent again.
     known = fn -> inspect(call(cluster, b, :ets, :tab2list, [MyApp.CountersPerNodeRate])) end
 
     next_round = fn client ->
@@ -262,7 +262,7 @@ defmodule OtpTest do
     PeerCluster.eventually!(fn -> rows.(c) == rows.(a) end)
   end
 
-  test "Mnesia: only the majority writes, and the smaller side loads what it wrote", context do
+  test "Mnesia: only the majority writes, and the minority reloads after healing", context do
     %{cluster: cluster, nodes: [a, b, _c] = nodes, directory: directory} = context
     File.mkdir_p!(directory)
     on = fn node, function, args -> call(cluster, node, MnesiaOther, function, args) end
@@ -296,7 +296,7 @@ defmodule OtpTest do
     PeerCluster.eventually!(fn -> on.(a, :update, ["colour", &Work.red/1]) == {:ok, :red} end)
   end
 
-  test ":global: one works, both sides of a partition do, one of them stops after it", context do
+  test ":global: a singleton runs twice in a partition and once after healing", context do
     %{cluster: cluster, nodes: nodes} = context
     for node <- nodes, do: PeerCluster.start_child(cluster, node, GlobalOther)
 
@@ -320,7 +320,7 @@ defmodule OtpTest do
     one!.(cluster, nodes -- [last])
   end
 
-  test ":global: a lock is held by one process of the cluster, and comes back", context do
+  test ":global: a lock is exclusive across nodes, and freed when its holder dies", context do
     %{cluster: cluster, nodes: [a, b, _c]} = context
     holder = call(cluster, a, :erlang, :spawn, [GlobalLock, :run, [:report, &Work.blocked/0]])
     run = fn -> call(cluster, b, GlobalLock, :run, [:report, &Node.self/0]) end
@@ -344,7 +344,7 @@ defmodule OtpTest do
     PeerCluster.eventually!(fn -> noticed.(a) end)
   end
 
-  test "clocks: order of cause and effect, versions side by side, skew; and a fence", context do
+  test "clocks: hybrid and vector clocks order events; skew and fencing work", context do
     %{cluster: cluster, nodes: [a, b, _c]} = context
     {wall, counter, _node} = sent = ClocksHybrid.tick({0, 0, :a})
     assert counter == 0 and wall > 0

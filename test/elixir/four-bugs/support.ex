@@ -1,4 +1,4 @@
-# What the modules of test/fixtures/four-bugs call, and Netsplit does not see.
+# Modules that test/fixtures/four-bugs calls. They are outside the project that Netsplit lints.
 defmodule Depot.Office do
   def take, do: :persistent_term.put(__MODULE__, true)
   def held?, do: :persistent_term.get(__MODULE__, false)

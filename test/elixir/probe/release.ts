@@ -12,7 +12,7 @@ import * as beam from '../beam';
 export const cookie = 'cookie-that-must-not-be-printed';
 export const nodeName = (name: string) => `${name}@127.0.0.1`;
 
-/** All that it has printed, once that includes `text`. */
+/** Resolves with the child's output once it includes `text`. Rejects if the child exits first. */
 export function printed(child: ChildProcess, text: string): Promise<string> {
   let output = '';
   return new Promise((resolve, reject) => {

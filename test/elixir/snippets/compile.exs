@@ -2,7 +2,7 @@
 [ebin | rest] = System.argv()
 {stubs, ["--" | files]} = Enum.split_while(rest, &(&1 != "--"))
 
-# As Ecto exports them to the formatter of a project.
+# The formatter settings that Ecto exports to projects.
 locals = [from: 2, add: 2, add: 3, create: 1, create: 2, execute: 2]
 
 unformatted =

@@ -82,7 +82,7 @@ defmodule BatchesTest do
   end
 
   @tag recipe: :column
-  test "rows: an encoder that raises costs its row, and a fault of the writer costs none" do
+  test "rows: an encoder error drops one row, and a writer error drops none" do
     assert dropped(fn ->
              Rows.add(%{user: %{__struct__: Ecto.Association.NotLoaded}})
              for n <- 1..100, do: Rows.add(%{n: n})

@@ -5,7 +5,7 @@ defmodule ClaimTest do
     @describetag recipe: :grant
     alias MyApp.Grant, as: Claims
 
-    test "the holder saves the list of its drill" do
+    test "the holder can make the fenced write that its drill file uses" do
       sql("CREATE TABLE drill_list AS SELECT ARRAY[]::bigint[] AS items")
       {:ok, fence} = Claims.take("drill", "ann", 600)
       save = fn -> MyApp.Repo.query!("UPDATE drill_list SET items = $1", [[1]]) end
@@ -13,7 +13,7 @@ defmodule ClaimTest do
       assert sql("SELECT items[1] FROM (SELECT items FROM drill_list) AS list") == [[1]]
     end
 
-    test "one of ten gets it, and the others are told who" do
+    test "one of ten callers gets the claim, and the others get the holder's name" do
       results = concurrently(10, &Claims.take(7, &1, 600))
 
       assert Enum.frequencies(results) == %{
@@ -63,7 +63,7 @@ defmodule ClaimTest do
       assert Enum.frequencies(results) == %{{:ok, :reserved} => 10, {:error, :sold_out} => 20}
     end
 
-    test "what was not bought in time is free again" do
+    test "an expired reservation frees its items" do
       for order <- 1..2, do: assert(Reservations.reserve(order, :a, 5, 600) == {:ok, :reserved})
       assert Reservations.buy(1, :a) == {:ok, :bought}
       sql(~s|UPDATE "placing_reservations" SET held_until = held_until - interval '1 hour'|)

@@ -17,7 +17,7 @@ defmodule LocksTest do
     sql("SELECT n FROM counter")
   end
 
-  # It waits for every older snapshot in the database, whichever table that was taken for.
+  # Building an index concurrently waits for every older snapshot, on any table.
   defp index_concurrently do
     session = start_supervised!({Postgrex, server() ++ [database: "app"]}, id: :migration)
     Postgrex.query!(session, "CREATE TABLE unrelated (n integer)", [])
@@ -51,7 +51,7 @@ defmodule LocksTest do
       assert Task.await_many([holder, waiter], :infinity) == [ok: :first, ok: :second]
     end
 
-    test "a rollback is returned, and the timeout is the caller's" do
+    test "a rollback returns an error, and the caller's timeout applies" do
       assert Lock.run(1, fn -> Repo.rollback(:no) end) == {:error, :no}
       error = catch_error(Lock.run(1, fn -> sql("SELECT pg_sleep(10)") end, timeout: 100))
       assert error.__struct__ in [DBConnection.ConnectionError, Postgrex.Error]
@@ -121,7 +121,7 @@ defmodule LocksTest do
     @describetag recipe: :when
     alias MyApp.When, as: Job
 
-    # So long that no period ends during a test.
+    # The period is long enough never to end during a test.
     @every :timer.hours(24 * 365 * 100)
 
     defp runs(function), do: length(String.split(capture_log(function), "MyApp.When ran")) - 1

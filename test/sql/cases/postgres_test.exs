@@ -25,7 +25,7 @@ defmodule PostgresTest do
       assert Stock.reserve(1, 7, 10) == {:ok, :reserved}
     end
 
-    test "retries take once and give back once" do
+    test "retried reservations and releases change the stock only once" do
       assert Enum.uniq(concurrently(10, fn _ -> Stock.reserve(@uuid, 7, 3) end)) == [
                ok: :reserved
              ]

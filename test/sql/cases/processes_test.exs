@@ -29,7 +29,7 @@ defmodule ProcessesTest do
       assert Entity.call(:a, {:put, "n", 2}) == {:error, {:owned_by, "other@host"}}
       sql(~s|UPDATE "order_nodes" SET alive_until = now() WHERE node = 'other@host'|)
       assert Entity.call(:a, {:get, "n"}) == 1
-      # As its drill reads the stored keys.
+      # Reads the stored keys as the recipe's drill file does.
       assert sql(~s|SELECT jsonb_object_keys(data) FROM "order"|) == [["n"]]
     end
 
