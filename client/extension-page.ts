@@ -1,4 +1,4 @@
-// What VS Code shows under Details. It loads images there only over HTTPS: not from the VSIX, and not from `data:` URLs.
+// Builds the extension's Details page. VS Code loads images there only over HTTPS, not from the VSIX or from `data:` URLs.
 
 const picture = /^!\[([^\]]*)\]\(\.\.\/docs\/images\/([^)]+)\)\n\n/gm;
 

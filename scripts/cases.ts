@@ -1,5 +1,5 @@
-// npm run cases -- RULE… [--update]: runs the examples on the pages of these rules, and their cases in test/rules. --update first rewrites the
-// expected edits, the blocks “Fixed” and “Suggested”, with what the rules give now; without a rule, those of all.
+// npm run cases -- RULE… [--update]: runs the examples on these rules' pages and their cases in test/rules.
+// --update first rewrites the expected “Fixed” and “Suggested” blocks from the current output, for all rules if none is named.
 import { readFileSync, writeFileSync } from 'node:fs';
 import { createExtractor } from '../core/elixir/extract';
 import { pageOf } from '../core/lint/pages/index';

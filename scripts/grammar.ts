@@ -7,7 +7,10 @@ import path from 'node:path';
 const run = (command: string, ...args: string[]) =>
   execFileSync(command, args, { encoding: 'utf8', stdio: ['ignore', 'pipe', 'inherit'] }).trim();
 
-/** In an uppercase sigil the scanner lets the second of two backslashes escape the delimiter. Elixir reads them as a pair: `~S(\\)` is complete. */
+/**
+ * Patches the scanner. In an uppercase sigil it lets the second of two backslashes escape the delimiter, but Elixir reads them as a pair:
+ * `~S(\\)` is complete.
+ */
 function pairBackslashes(scanner: string): void {
   const text = readFileSync(scanner, 'utf8');
   const afterBackslash = String.raw`if (is_heredoc && lexer->lookahead == '\n') {`;
@@ -21,7 +24,7 @@ try {
   const archive = run('npm', 'pack', '--silent', '--pack-destination', folder, 'tree-sitter-elixir@0.3.5');
   run('tar', '-xf', path.join(folder, archive), '-C', folder);
   pairBackslashes(path.join(folder, 'package/src/scanner.c'));
-  // All that the grammar wants of C's library is what `size_t` is.
+  // Stub stdlib.h: the grammar needs only `size_t` from it.
   writeFileSync(path.join(folder, 'stdlib.h'), '#include <stddef.h>\n');
   const object = path.join(folder, 'grammar.o');
   const headers = ['-nostdinc', '-isystem', path.join(run('clang', '-print-resource-dir'), 'include'), '-I', folder];

@@ -1,4 +1,4 @@
-// npm run icon: draws client/media/icon.png, which the gallery wants, from client/media/icon.svg. Needs Chromium.
+// npm run icon: renders client/media/icon.svg as icon.png, which the Marketplace requires. Needs Chromium.
 import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { startBrowser } from '../test/e2e/host/browser';

@@ -1,5 +1,5 @@
-// Before npm run test:all: what the tests need and npm does not bring. Debian's packages are installed where they are missing, by root; VS Code's server
-// comes from npm's registry, and a recent Elixir and actionlint from conda-forge. All run side by side. What cannot be had is said, and the tests that need it are skipped.
+// Installs the external tools for npm run test:all, in parallel: missing Debian packages (only as root), :ra, VS Code's server from npm,
+// and a recent Elixir and actionlint from conda-forge. A failure is printed, and the tests that need that tool are skipped.
 import { existsSync } from 'node:fs';
 import * as editor from '../test/e2e/host/machine';
 import { actionlintMissing, installActionlint } from '../test/support/machine/actionlint';
@@ -52,7 +52,7 @@ const absent = [
 
 let updated: Promise<void> | undefined;
 
-/** Once, however many steps need apt's lists. */
+/** Runs `apt-get update` at most once. */
 const updateLists = (): Promise<void> => (updated ??= install('apt-get', '-q', '-o', 'Acquire::Languages=none', 'update'));
 
 async function debianPackages(): Promise<void> {
@@ -61,7 +61,7 @@ async function debianPackages(): Promise<void> {
   const packages = absent.flatMap((each) => each.packages);
   console.log(`Installing ${packages.join(', ')}: ${[...new Set(absent.map(({ reason }) => reason))].join(', and ')}.`);
   await updateLists();
-  // dpkg would wait for the disk after each file.
+  // `--force-unsafe-io` stops dpkg from syncing the disk after each file.
   await install('apt-get', '-q', 'install', '-y', '--no-install-recommends', '-o', 'Dpkg::Options::=--force-unsafe-io', ...packages);
 }
 

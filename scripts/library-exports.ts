@@ -1,6 +1,6 @@
-// npm run library-exports: writes into core/libraries/exports.tsv what the modules of Erlang/OTP export, as the Erlang on the PATH has
-// them. npm run library-exports -- LIBRARY VERSION FOLDER…: the same for compiled modules (*.beam) below the folders. Rows of other
-// libraries and versions stay.
+// npm run library-exports: records the exports of the Erlang/OTP on the PATH in core/libraries/exports.tsv.
+// npm run library-exports -- LIBRARY VERSION FOLDER…: records those of the *.beam files below the folders.
+// Rows of other libraries and versions are kept.
 import { spawnSync } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
@@ -10,7 +10,10 @@ import { root } from './root';
 const table = path.join(root, 'core/libraries/exports.tsv');
 const header = 'library\tversion\tmodule\tfunction\tarity';
 
-/** By library, as `mix.exs` names it: the modules that applications call. The others are internal: who calls them knows why. */
+/**
+ * The public modules of each library, keyed by its name in `mix.exs`. Internal modules are omitted: calls to them are assumed to be
+ * deliberate.
+ */
 const libraries: Readonly<Record<string, readonly string[]>> = JSON.parse(
   readFileSync(path.join(root, 'scripts/library-modules.json'), 'utf8'),
 );
@@ -49,7 +52,10 @@ function beamFiles(folder: string): string[] {
   return files.map((file) => path.join(folder, file));
 }
 
-/** Module and exported functions of a compiled module, named as in Elixir, without what every module has. Macros take what is written. */
+/**
+ * Returns a BEAM file's module name and exports in Elixir notation, without generated functions such as `module_info`. Macros get their
+ * source-level arity.
+ */
 function readBeam(bytes: Buffer): { module: string; exports: { name: string; arity: number }[] } {
   const chunks = chunksOf(bytes[0] === 0x1f ? gunzipSync(bytes) : bytes);
   const atoms = atomsOf(chunks.get('AtU8') ?? stop('A module has no table of atoms.'));
@@ -66,7 +72,7 @@ function readBeam(bytes: Buffer): { module: string; exports: { name: string; ari
   };
 }
 
-/** Parts of a BEAM file by name: name and size in four bytes each, padded to multiples of four. */
+/** Splits a BEAM file into its chunks. Each has a 4-byte name and a 4-byte size, and is padded to a multiple of 4 bytes. */
 function chunksOf(bytes: Buffer): Map<string, Buffer> {
   const chunks = new Map<string, Buffer>();
   for (let at = 12; at + 8 <= bytes.length; ) {
@@ -77,7 +83,9 @@ function chunksOf(bytes: Buffer): Map<string, Buffer> {
   return chunks;
 }
 
-/** The atoms of a module, its name first. From OTP 28 on their number is negative, and lengths of more than 15 bytes take two. */
+/**
+ * Parses the atom table, whose first atom is the module's name. Since OTP 28 the count is negative, and a length above 15 takes two bytes.
+ */
 function atomsOf(chunk: Buffer): string[] {
   const count = chunk.readInt32BE(0);
   let at = 4;

@@ -1,5 +1,5 @@
-// npm run new-rule ID [FAMILY]: begins a rule: its file below core/rules, its page and its cases. An id that begins with `race-` or `drill-`
-// is a finding of the lab.
+// npm run new-rule ID [FAMILY]: scaffolds a rule's source file, documentation page and test cases. An id that starts with `race-` or
+// `drill-` creates a lab rule instead.
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
@@ -23,7 +23,7 @@ writeFileSync(path.join(root, page), pageTemplate());
 process.exitCode = spawnSync(process.execPath, ['scripts/run.mjs', 'scripts/generate.ts'], { cwd: root, stdio: 'inherit' }).status ?? 1;
 console.log(`\n${next}\n\ndocs/contributing/README.md has the remaining steps.`);
 
-/** Returns what to do next. */
+/** Writes the rule's source and test cases. Returns instructions for the next steps. */
 function beginRule(): string {
   const families = readdirSync(folder, { withFileTypes: true }).flatMap((entry) => (entry.isDirectory() ? [entry.name] : []));
   if (process.argv.length < 4 && !families.includes(family)) stop(`Name the family: ${families.join(', ')}, or a new one. ${usage}`);
@@ -40,7 +40,7 @@ function beginRule(): string {
 3. ${cases}: its other cases.`;
 }
 
-/** A finding of `race` or `drill` has no logic of its own: an oracle reports it. */
+/** Adds the rule to the list of lab rules, and returns instructions. It needs no source file, because an oracle reports it. */
 function beginLabRule(): string {
   const list = 'core/lint/lab-rules.ts';
   const text = readFileSync(path.join(root, list), 'utf8');

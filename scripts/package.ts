@@ -12,7 +12,7 @@ const folder = path.join(path.dirname(file), `${name}-${version}`);
 const archive = `${folder}.ez`;
 const megabytes = (size: number) => `${(size / 1024 / 1024).toFixed(2)} MB`;
 
-// The folder is replaced, and a checkout may have the same name.
+// The folder is about to be replaced, so make sure that it is not a checkout with the same name.
 if (existsSync(path.join(folder, 'package.json'))) {
   console.error(`${folder} exists and is not the Mix package. Write the packages to another directory.`);
   process.exit(2);

@@ -50,7 +50,7 @@ function readOptions() {
 /** Returns the entries by repository. A repository that cannot be measured is named on stderr and left out. */
 async function measureAll(folder: string, repositories: readonly Repository[]): Promise<ReadonlyMap<string, readonly Entry[]>> {
   const measured = new Map<string, readonly Entry[]>();
-  // Planted bugs multiply a repository's time, so those start first and the workers end together.
+  // Start with the repositories that have the most planted bugs. They take longest, and the workers should finish together.
   const queue = [...repositories].sort((a, b) => a.plants.length - b.plants.length);
   async function work(): Promise<void> {
     let worker: Worker | undefined;

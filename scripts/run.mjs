@@ -1,5 +1,5 @@
-// node scripts/run.mjs FILE [ARGUMENT…]: runs a TypeScript file of the repository, which is how every script of package.json starts.
-// It is JavaScript because Node 20 runs no TypeScript. Scripts import the product, so they are bundled as it is.
+// node scripts/run.mjs FILE [ARGUMENT…]: bundles and runs a TypeScript file. The scripts in package.json use it.
+// Written in JavaScript because Node 20 cannot run TypeScript. Scripts import product code, so they need its bundler plugins.
 import { existsSync, mkdirSync, renameSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
@@ -23,7 +23,7 @@ await load(script, forScripts);
 async function load(file, options) {
   const outfile = path.join(root, 'out/scripts', file.replaceAll('/', '-').replace(/ts$/, 'mjs'));
   const building = esbuild.build({ ...options, absWorkingDir: root, entryPoints: [file], outfile, write: false });
-  // esbuild has said what is wrong.
+  // esbuild has already printed the error.
   const { outputFiles } = await building.catch(() => process.exit(1));
   mkdirSync(path.dirname(outfile), { recursive: true });
   for (const output of outputFiles) {

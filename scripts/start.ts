@@ -1,4 +1,4 @@
-// npm start: shows what Netsplit finds in the example project; npm start -- PATH…: in other files.
+// npm start [-- PATH…]: runs `netsplit check` on the example project, or on the given paths.
 import { spawnSync } from 'node:child_process';
 import path from 'node:path';
 import { root } from './root';
@@ -8,5 +8,5 @@ const paths = asked.length > 0 ? asked : ['examples/inventory'];
 const cli = path.join(root, 'dist/cli.js');
 const { status, error } = spawnSync(process.execPath, [cli, 'check', '--format', 'pretty', ...paths], { stdio: 'inherit' });
 if (error) throw error;
-// The example is full of mistakes: that they are found is no failure.
+// The example has deliberate bugs, so its findings do not fail the script.
 process.exitCode = asked.length === 0 && status === 1 ? 0 : (status ?? 2);

@@ -65,22 +65,22 @@ function isAskedFor({ file, suite }: TestFile): boolean {
   return isQuick ? !rest : all || hex || filters.length > 0;
 }
 
-/** Returns the variables that tell the tests what was built. */
+/** Builds what the selected suites need. Returns the environment variables for the tests. */
 async function build(): Promise<NodeJS.ProcessEnv> {
   const needs = new Set(chosen.map(({ suite }) => suite.needs));
   if (needs.has('product') || needs.has('extension')) await buildProducts();
   if (needs.has('extension')) await Promise.all([packageExtension(path.join(root, 'out/netsplit.vsix')), buildEditorTests()]);
   await buildTests(chosen.map(({ file }) => file));
-  // Many tests start with an empty cache, and each would compile the bytecode again.
+  // Share one bytecode cache: many tests start with an empty cache, and each would otherwise recompile.
   return { NETSPLIT_BYTECODE_DIR: path.join(root, 'out/bytecode'), ...(filters.length === 0 && { NETSPLIT_TEST_BYTECODE: 'true' }) };
 }
 
-/** These only compute, so they get one process per core. */
+/** Runs the suites that need only Node. They are CPU-bound, so they get one process per core. */
 async function runNodeOnly(some: readonly TestFile[]): Promise<Outcome> {
   const names = some.map(({ file }) => file);
   const longestFirst = new Set([...longFiles.filter((file) => names.includes(file)), ...names]);
   const files = [...longestFirst].map(bundleOf);
-  // A name pattern would also match the names of the files, which are suites in a shared process.
+  // Share processes only if there are no options: each file becomes a suite there, so `--test-name-pattern` would also match file names.
   const shared = options.length === 0 && files.length > cores ? await shareProcesses(files, cores, 10 * 60_000) : undefined;
   const outcome = await nodeTest({
     files: shared?.files ?? files,

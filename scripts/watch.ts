@@ -33,7 +33,7 @@ const contexts = await Promise.all(
     ),
 );
 
-// esbuild's own watcher sees neither the assets nor the folders that plugins read, and cannot tell when all bundles are done.
+// Poll for changes: esbuild's watcher misses the assets and the folders that plugins read, and cannot tell when all bundles are done.
 let built: string | undefined;
 for (;;) {
   const stamp = currentStamp() ?? built;

@@ -1,4 +1,4 @@
-/** The tools for the assistants of the editor: the server of `netsplit mcp`, which the editor starts when a chat needs it. */
+/** Registers the `netsplit mcp` server with VS Code, which starts it when a chat needs its tools. */
 import { Disposable, type ExtensionContext, lm, McpStdioServerDefinition, Uri, workspace } from 'vscode';
 
 const allowRun = 'netsplit.mcp.allowRun';
@@ -7,7 +7,7 @@ const allowRun = 'netsplit.mcp.allowRun';
 const mayRun = (): boolean => workspace.isTrusted && workspace.getConfiguration().inspect(allowRun)?.globalValue === true;
 
 export function provideTools({ extension, extensionUri }: ExtensionContext): Disposable {
-  // Other editors that run extensions of VS Code may not have it.
+  // Other editors that run VS Code extensions may lack this API.
   if (typeof lm?.registerMcpServerDefinitionProvider !== 'function') return new Disposable(() => undefined);
   const server = Uri.joinPath(extensionUri, 'dist', 'server.js').fsPath;
   return lm.registerMcpServerDefinitionProvider('netsplit', {

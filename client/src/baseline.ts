@@ -19,7 +19,7 @@ export async function writeBaseline(client: BaseLanguageClient, cli: LabCli | un
   const baseline = baselineIn((await textOf(configuration)) ?? '') || 'netsplit-baseline.json';
   const file = Uri.joinPath(folder, baseline);
   const relative = pathWithin(folder, file);
-  // A check of this folder alone would drop the entries of the others that share the file.
+  // A baseline outside the folder may be shared. Rewriting it from this folder alone would drop the other folders' entries.
   if (relative === undefined)
     return tell({ done: false, text: `${baseline} is outside this folder. Open the .netsplit.json beside it, and try again.` });
   if ((await exists(file)) && !(await mayReplace(file))) return;
@@ -40,7 +40,10 @@ async function mayReplace(file: Uri): Promise<boolean> {
   return (await window.showWarningMessage(`Replace ${workspace.asRelativePath(file)}?`, { modal: true, detail }, 'Replace')) !== undefined;
 }
 
-/** The folder of the configuration in the active editor, or else of the one that applies to the workspace folder. */
+/**
+ * Returns the folder of the `.netsplit.json` in the active editor. Falls back to the chosen workspace folder's nearest configured ancestor,
+ * then to that folder itself.
+ */
 async function baselineFolder(): Promise<Uri | undefined> {
   const active = window.activeTextEditor?.document.uri;
   if (active?.path.endsWith(`/${configurationName}`)) return Uri.joinPath(active, '..');
@@ -48,7 +51,10 @@ async function baselineFolder(): Promise<Uri | undefined> {
   return folder && ((await nearestConfigured(folder.uri)) ?? folder.uri);
 }
 
-/** A new configuration would shadow one above it. As in the server, those count only within a repository. */
+/**
+ * Finds the nearest folder at or above `folder` with a `.netsplit.json`, which a new file would shadow. As in the server, parent folders
+ * count only within a git repository.
+ */
 async function nearestConfigured(folder: Uri, found?: Uri): Promise<Uri | undefined> {
   const nearest = found ?? ((await exists(Uri.joinPath(folder, configurationName))) ? folder : undefined);
   if (await exists(Uri.joinPath(folder, '.git'))) return nearest;

@@ -4,7 +4,9 @@
  */
 import type { DiagnosticProviderMiddleware } from 'vscode-languageclient';
 
-/** `cancelled` makes the error after which the library pulls again; `onReport` is called when a document's diagnostics have arrived. */
+/**
+ * `cancelled` creates the error that makes the client library pull again. `onReport` is called when a document's diagnostics have arrived.
+ */
 export function discardCancelledPulls(cancelled: () => Error, onReport: () => void): Required<DiagnosticProviderMiddleware> {
   return {
     async provideDiagnostics(document, previous, token, next) {

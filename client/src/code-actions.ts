@@ -1,4 +1,4 @@
-/** The server's code actions as VS Code has them. The language client would let VS Code change the indentation of snippet edits. */
+/** Converts the server's code actions to VS Code's. The language client's own conversion would let VS Code re-indent snippet edits. */
 import {
   type CodeAction,
   commands,
@@ -41,7 +41,9 @@ export const codeActionsOf =
         .catch((error: unknown) => client.handleFailedRequest(CodeActionRequest.type, token, error, null));
       return (sent ?? []).filter(isAction);
     };
-    /** The squiggle of a race stands for the findings that it confirms, so it has their fixes. */
+    /**
+     * Fetches the quick fixes of a lint finding that a race confirmed. The race's diagnostic replaces that finding, so it must offer them.
+     */
     const fixesOf = async ({ rule, uri, line }: ConfirmedFinding) => {
       const home = await workspace.openTextDocument(uri).then(undefined, () => undefined);
       if (!home || line >= home.lineCount) return [];
@@ -73,7 +75,7 @@ export const codeActionsOf =
 const isEditFor = (diagnostic: Diagnostic, action: SentAction): boolean =>
   isFixOf(ruleOf(diagnostic), action) && (action.diagnostics ?? []).some(({ range }) => range.start.line === diagnostic.range.start.line);
 
-/** A template is not yet a fix. */
+/** False for an edit with placeholders that the user must fill in. */
 const isComplete = ({ title }: SentAction): boolean => !title.includes('(fill in)');
 
 export const isAction = (sent: SentAction | Command): sent is SentAction => !Command.is(sent);
@@ -83,7 +85,10 @@ export const isFixOf = (rule: string, { title, edit, diagnostics = [] }: SentAct
 
 const previewCommand = '_netsplit.previewEdit';
 
-/** An edit that needs a preview becomes a command. VS Code would show its caveat only afterwards, and would save its files. */
+/**
+ * Converts a code action. One that needs a preview becomes a command: otherwise VS Code would show its caveat only after applying it, and
+ * would save its files.
+ */
 export function asCodeAction(client: BaseLanguageClient, sent: SentAction): Promise<CodeAction> {
   const { edit, ...rest } = sent;
   if (!edit?.changeAnnotations) return withEdit(client, sent);
@@ -107,7 +112,7 @@ async function withEdit(client: BaseLanguageClient, given: SentAction): Promise<
   const convert = client.protocol2CodeConverter;
   const sent = given.edit && given.command ? { ...given, command: withoutArguments(withRule(given.command, given)) } : given;
   const changes = sent.edit?.documentChanges ?? [];
-  // Only one document has snippet edits, and it has no others.
+  // At most one document has snippet edits, and all of its edits are snippets.
   const snippets = changes.filter(TextDocumentEdit.is).find(hasSnippets);
   if (!snippets) return convert.asCodeAction(sent);
   const action = await convert.asCodeAction({ ...sent, edit: { documentChanges: changes.filter((change) => change !== snippets) } });
@@ -125,7 +130,7 @@ function snippetEditsOf({ protocol2CodeConverter: convert }: BaseLanguageClient,
     );
 }
 
-/** Adds the rule of the action to the arguments of a caveat, for the button of its notification. */
+/** Adds the action's rule id to the arguments of a caveat command, for the notification's "Explain the Rule" button. */
 function withRule(command: Command, { diagnostics }: SentAction): Command {
   return command.command === caveatCommand ? { ...command, arguments: [command.arguments?.[0], diagnostics?.[0]?.code] } : command;
 }
@@ -137,10 +142,13 @@ export const showCaveatWhole: NonNullable<Middleware['executeCommand']> = (comma
   void window.showInformationMessage(caveat, 'Explain the Rule').then((choice) => choice && commands.executeCommand(explainCommand, rule));
 };
 
-/** By command and arguments. There is one for each caveat that was offered. */
+/** The ids that `withoutArguments` has registered, keyed by command and arguments: one per distinct caveat. */
 const boundCommands = new Map<string, string>();
 
-/** VS Code drops the arguments of an action's command when the document changes, which the action's own edit does before the command runs. */
+/**
+ * Returns an equivalent command with the arguments bound. VS Code drops the arguments of an action's command when the document changes, and
+ * the action's own edit changes it first.
+ */
 function withoutArguments({ title, command, arguments: given = [] }: Command): Command {
   const key = JSON.stringify([command, given]);
   const id = boundCommands.get(key) ?? `_${command}.${boundCommands.size}`;

@@ -1,6 +1,6 @@
 /**
- * Changes `.netsplit.json` for the light bulb and the baseline. An edit from the server would not do: VS Code leaves it unsaved, and the server knows only
- * the saved text.
+ * Edits and saves `.netsplit.json` for code actions and *Write a Baseline*. The server cannot send this edit: VS Code would leave it
+ * unsaved, and the server reads only the saved text.
  */
 import { Range, type Uri, WorkspaceEdit, window, workspace } from 'vscode';
 import { type BaseLanguageClient, DidChangeWatchedFilesNotification, FileChangeType } from 'vscode-languageclient';
@@ -16,7 +16,7 @@ export async function configure(client: BaseLanguageClient, { uri, change }: Con
   } catch (error) {
     return void window.showErrorMessage(`Netsplit could not change ${name}: ${error instanceof Error ? error.message : error}`);
   }
-  // No watcher covers a file above the open folder.
+  // Notify the server explicitly: no watcher covers a file above the open folder.
   await client.sendNotification(DidChangeWatchedFilesNotification.type, { changes: [{ uri, type: FileChangeType.Changed }] });
   window.setStatusBarMessage(`Netsplit: saved ${name}`, 5000);
 }

@@ -1,30 +1,33 @@
-/** A finding of the linter that a race has confirmed has no squiggle of its own while the race has one. */
+/** Hides the diagnostic of a lint finding while a race's diagnostic confirms it, so that the bug is reported once. */
 import { type Diagnostic, type DiagnosticCollection, languages, type Range, type Uri } from 'vscode';
 import { DiagnosticCollectionSource, type LanguageClientOptions } from 'vscode-languageclient';
 
 export interface ConfirmedFinding {
   readonly rule: string;
   readonly uri: Uri;
-  /** From 0. */
+  /** Zero-based. */
   readonly line: number;
-  /** The squiggle of the race. */
+  /** The location of the race diagnostic that confirms the finding. */
   readonly by: { readonly uri: Uri; readonly range: Range };
 }
 
 export interface Confirmed {
-  /** For the language client. */
+  /** Gives the language client diagnostic collections that filter out the hidden findings. */
   readonly collections: NonNullable<LanguageClientOptions['diagnosticCollectionProvider']>;
   /** Hides these findings, and shows all others again. */
   hide(findings: readonly ConfirmedFinding[]): void;
-  /** The same after an edit, when the linter's diagnostics still have their old lines: it holds for the next ones. */
+  /**
+   * Updates the hidden findings after an edit. Takes effect with the linter's next diagnostics, because the current ones still have their
+   * old lines.
+   */
   move(findings: readonly ConfirmedFinding[]): void;
-  /** The findings behind the race squiggles in a range. */
+  /** Returns the hidden findings whose race diagnostic intersects the range. */
   behind(uri: Uri, range: Range): readonly ConfirmedFinding[];
 }
 
 export function createConfirmed(): Confirmed {
   let confirmed: readonly ConfirmedFinding[] = [];
-  /** What the server has reported, by file. */
+  /** The server's unfiltered diagnostics, by file URI. */
   const reported = new Map<string, readonly Diagnostic[]>();
   let publish = (_uri: Uri): void => {};
 
@@ -34,7 +37,9 @@ export function createConfirmed(): Confirmed {
         rule === (typeof code === 'object' ? code.value : code) && line === range.start.line && uri.toString() === file.toString(),
     );
 
-  /** Of a collection for pulled diagnostics, the library calls `set` with one file, `delete` and `dispose`. */
+  /**
+   * Wraps the collection of pulled diagnostics. Implements only what the client library calls: single-file `set`, `delete` and `dispose`.
+   */
   function filtered(collection: DiagnosticCollection): DiagnosticCollection {
     publish = (uri) =>
       collection.set(

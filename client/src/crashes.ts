@@ -1,15 +1,15 @@
-/** What happens when the server ends by itself: it is started again, with all that is open, unless that has happened too often. */
+/** Restarts the language server after a crash, unless it crashes too often. */
 import { commands, window } from 'vscode';
 import { CloseAction, ErrorAction, type ErrorHandler } from 'vscode-languageclient';
 
-/** So many ends within so many milliseconds are too many. */
+/** After this many crashes within `crashWindowMs`, the server is not restarted. */
 const most = 5;
 const period = 3 * 60 * 1000;
 
 export interface Crashes extends ErrorHandler {
-  /** The user has started the server again: what was before does not count. */
+  /** Resets the crash count, for a manual restart. */
   forget(): void;
-  /** Whether the server has ended by itself, which is dealt with here. */
+  /** Whether the server has crashed since the last reset. This handler then does the restarting and reporting. */
   hasEnded(): boolean;
 }
 
@@ -20,7 +20,7 @@ export function createCrashes(): Crashes {
       ends = [];
     },
     hasEnded: () => ends.length > 0,
-    // A connection that cannot be written to is about to be closed, which is answered below.
+    // A write error means that the connection is about to close, which `closed` handles.
     error: () => ({ action: ErrorAction.Continue, handled: true }),
     closed() {
       const now = performance.now();
@@ -34,7 +34,7 @@ export function createCrashes(): Crashes {
   };
 }
 
-/** Says what went wrong, and leads to the log or to another try. */
+/** Shows an error with the buttons "Show Log" and "Restart Server". */
 export async function offerLog(message: string): Promise<void> {
   const log = 'Show Log';
   const restart = 'Restart Server';

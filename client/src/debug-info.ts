@@ -1,8 +1,7 @@
-/** What a report of a defect needs to say; nothing of the user's code, names or paths. */
+/** Collects information for a bug report, without the user's code, names or paths. */
 import { type ExtensionContext, env, extensions, languages, UIKind, version, window, workspace } from 'vscode';
 import { type BaseLanguageClient, State } from 'vscode-languageclient';
 
-/** Other extensions for Elixir, whose servers run beside this one. */
 const neighbours = [
   'jakebecker.elixir-ls',
   'expert-lsp.expert',
@@ -14,7 +13,7 @@ const neighbours = [
 /** Copies versions, settings and the state of the server as Markdown. */
 export async function copyDebugInfo(context: ExtensionContext, client: BaseLanguageClient): Promise<void> {
   const { name, version: ownVersion } = context.extension.packageJSON as { readonly name: string; readonly version: string };
-  // The path is private, and environment variables may hold passwords.
+  // Omit `learnings`, a private path, and `env`, which may hold passwords.
   const settings = JSON.stringify(workspace.getConfiguration('netsplit'), (key, value) =>
     key === 'learnings' || key === 'env' ? undefined : value,
   );

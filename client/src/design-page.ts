@@ -1,4 +1,4 @@
-/** The design page and the simulator: panels that work everything out themselves; what touches files is done here. */
+/** Hosts the webviews of the design wizard and the simulator. They compute everything themselves; this module does their file access. */
 import { type ExtensionContext, type Uri, ViewColumn, type WebviewPanel, window } from 'vscode';
 import { decide } from '../../design/decide/decide';
 import { readSituation } from '../../design/decide/situation';
@@ -27,13 +27,13 @@ interface Page {
   tell(message: ToPage): void;
 }
 
-/** The simulator is one page; each decision has its own. */
+/** There is at most one simulator panel, whereas each decision gets its own design panel. */
 let simulator: Page | undefined;
 
 /** Opens a design page that begins with these answers. `root` is the folder of its Mix project, where that is known. */
 export function openDesignPage(context: ExtensionContext, answers: Situation, root?: Uri, notice?: string, saved?: string): void {
   const page = newPage(context, 'design', root);
-  // Of several pages that open together, only the last one loads.
+  // Set the title here: when several panels open together, only the last one loads and can name itself.
   if (answers.kind !== undefined) nameTab(page.panel, titleOf(answers));
   page.tell({ type: 'answers', answers, notice, saved, ...(root && { root: root.toString() }) });
 }
@@ -45,7 +45,7 @@ export function openSimulator(context: ExtensionContext, scenario?: Scenario): v
   if (scenario !== undefined) simulator.tell({ type: 'simulation', scenario: toFile(scenario) });
 }
 
-/** Lets pages come back with the window: each reads its own state. */
+/** Restores the panels after a window reload. Each webview reads its own saved state. */
 export function registerDesignPage(context: ExtensionContext): void {
   for (const kind of ['design', 'simulator'] as const) {
     const deserializeWebviewPanel = async (panel: WebviewPanel, state: unknown) =>
@@ -79,7 +79,7 @@ function createPage(context: ExtensionContext, kind: PageKind, panel: WebviewPan
         outbox.resend();
       }
     }),
-    // Whoever was elsewhere may have changed the project.
+    // Reread the project when the panel becomes active: the user may have changed it meanwhile.
     panel.onDidChangeViewState(() => void (kind === 'design' && panel.active && showProject())),
     panel.onDidDispose(() => {
       if (simulator === page) simulator = undefined;
@@ -94,12 +94,12 @@ function createPage(context: ExtensionContext, kind: PageKind, panel: WebviewPan
   return page;
 }
 
-/** VS Code keeps the title over a reload, also of a page that stays in the background. */
+/** Sets the tab's title. VS Code keeps it across a reload, even if the panel stays in the background. */
 function nameTab(panel: WebviewPanel, decision: string): void {
   panel.title = decision === '' ? titles.design : `Design: ${decision.replace(/\s+/g, ' ').trim()}`;
 }
 
-/** Does what a page asks; undefined when there is nothing to say about it. */
+/** Handles a message from the webview. Returns the outcome to show the user, if any. */
 async function perform(
   message: Exclude<ToExtension, { type: 'ready' | 'name' }>,
   context: ExtensionContext,

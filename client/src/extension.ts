@@ -1,4 +1,4 @@
-/** The extension: starts the server and offers the commands. The same for a desktop and for a browser. */
+/** Starts the language server and registers the commands. Shared by the desktop and browser entry points. */
 import { CancellationError, commands, EventEmitter, type ExtensionContext, window } from 'vscode';
 import { type BaseLanguageClient, type LanguageClientOptions, RevealOutputChannelOn } from 'vscode-languageclient';
 import {
@@ -48,7 +48,7 @@ import { troubleshoot } from './troubleshoot';
 import { registerWalkthrough } from './walkthrough';
 import { lintWorkspace } from './workspace';
 
-/** Makes the client that fits the host, not yet started. */
+/** Creates the language client for the host (desktop or browser), without starting it. */
 export type CreateClient = (options: LanguageClientOptions) => BaseLanguageClient;
 
 let client: BaseLanguageClient | undefined;
@@ -71,11 +71,11 @@ export async function activate(
     files: true,
   };
   const started: BaseLanguageClient = createClient({
-    // No scheme: what vscode.dev opens is not `file:`.
+    // Do not filter by URI scheme: documents on vscode.dev are not `file:`.
     documentSelector: [...lintedDocuments],
     outputChannel: log,
     traceOutputChannel: trace,
-    // What goes wrong is in the log; nobody has to click it away.
+    // Log errors without interrupting the user.
     revealOutputChannelOn: RevealOutputChannelOn.Never,
     errorHandler: crashes,
     initializationFailedHandler: () => false,
@@ -100,12 +100,12 @@ export async function activate(
     try {
       await started.start();
     } catch {
-      // The client has written why. A server that has ended is started again, or given up, elsewhere.
+      // The client has already logged the cause. After a crash, the crash handler restarts the server or reports the error.
       if (!crashes.hasEnded()) void offerLog('The Netsplit server failed to start. See the log for details.');
     }
   }
 
-  // The manifest shows menu items and tools for assistants only in windows with Elixir.
+  // package.json uses this context key to show menu items and assistant tools only in windows with Elixir.
   void commands.executeCommand('setContext', 'netsplit.active', true);
   registerDesignPage(context);
   const diagnosisPanel = createDiagnosisPanel(context);
@@ -139,7 +139,7 @@ export async function activate(
     commands.registerCommand('netsplit.lintWorkspace', () => lintWorkspace(started)),
     commands.registerCommand('netsplit.restartServer', async () => {
       crashes.forget();
-      // A server that does not answer counts as stopped, too.
+      // Restart even if the server does not respond to the stop request.
       if (started.isRunning()) await started.stop().catch(() => undefined);
       await start();
     }),

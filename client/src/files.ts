@@ -35,7 +35,10 @@ async function read(file: Uri): Promise<FileContent | null> {
   }
 }
 
-/** The content of a file of the project. Not of a device, which has no end, or a pipe, which may never begin: a project can hold links to them. */
+/**
+ * Reads a file, but throws unless it is regular and within the size limit. A project can contain symlinks to devices or pipes, which would
+ * hang the read.
+ */
 export async function readRegularFile(file: Uri): Promise<Uint8Array> {
   const { type, size } = await workspace.fs.stat(file);
   const name = workspace.asRelativePath(file, false);

@@ -1,4 +1,4 @@
-/** The commands that apply fixes: all safe ones of a file, and that of a finding. */
+/** The commands that apply all safe fixes in a file, or the fix of one finding. */
 import { commands, type Disposable, type TextDocument, type Uri, type ViewColumn, window, workspace } from 'vscode';
 import {
   type BaseLanguageClient,
@@ -15,7 +15,7 @@ import { asCodeAction, isAction, isFixOf } from './code-actions';
 const fixAllKind = `${CodeActionKind.SourceFixAll}.netsplit`;
 const notRunning = 'The Netsplit server is not running. Restart it with “Netsplit: Troubleshoot the Extension”.';
 
-/** Registers *Apply All Safe Fixes*. It always says what it did: the fixes may be out of sight. */
+/** Registers *Apply All Safe Fixes*. It always shows a notification, because the fixes may be off screen. */
 export function registerFixAll(client: BaseLanguageClient): Disposable {
   return commands.registerCommand('netsplit.fixAll', async () => {
     const message = await fixAll(client).catch((error: Error) => `Netsplit could not apply the fixes: ${error.message}`);
@@ -35,18 +35,21 @@ async function fixAll(client: BaseLanguageClient): Promise<string> {
   if (!action) return `No safe fixes in ${name}. Other fixes and templates, if any, are in the light bulb menu.`;
   const before = await findingsIn(client, uri);
   if (!(await apply(client, action))) return `The fixes were not applied: ${name} is read-only or has changed.`;
-  // The action is one edit, made in as many passes as the fixes needed.
+  // The action merges all passes into one edit, so count the fixes by comparing the findings before and after.
   const count = before.length - (await findingsIn(client, uri)).length;
   return count > 0 ? `Fixed ${count} ${count === 1 ? 'finding' : 'findings'} in ${name}.` : `Applied the safe fixes in ${name}.`;
 }
 
-/** Asked of the server, because the editor shows findings with a delay. With `netsplit.run` at `onSave` it is that of the saved text. */
+/**
+ * Fetches the findings from the server, because the editor's diagnostics lag. If `netsplit.run` is `onSave`, they are those of the saved
+ * text.
+ */
 async function findingsIn(client: BaseLanguageClient, uri: string, scope?: BaselineParams): Promise<readonly Diagnostic[]> {
   const report = await client.sendRequest(DocumentDiagnosticRequest.type, { textDocument: { uri }, ...scope });
   return report.kind === 'full' ? report.items : [];
 }
 
-/** Applies the fix of one finding, as the menu at its place would. */
+/** Applies the quick fix with this title at this position, as the light bulb menu would. */
 export async function applyFix(client: BaseLanguageClient, { uri, line, character, title }: FixArguments): Promise<void> {
   const actions = await actionsAt(client, uri, Range.create(line, character, line, character), CodeActionKind.QuickFix);
   const action = actions.find((each) => each.title === title);
@@ -92,7 +95,7 @@ export async function chooseFix(
     void window.showErrorMessage('The fix was not applied: the file is read-only or has changed.');
 }
 
-/** Asks the server directly, so that an edit arrives as it was sent: with its tab stops and the version that it is for. */
+/** Requests code actions from the server directly, so that edits keep their tab stops and document versions. */
 async function actionsAt(
   client: BaseLanguageClient,
   uri: string,

@@ -1,7 +1,7 @@
-/** The folder that something is for. */
+/** Helpers for workspace folders and URIs. */
 import { FileSystemError, type Uri, type WorkspaceFolder, window, workspace } from 'vscode';
 
-/** The folder that is open; of several the one that the user picks. Without one nothing, and `why` is shown as an error. */
+/** Returns the only open folder, or lets the user pick among several. If none is open, shows `why` as an error and returns undefined. */
 export async function chooseFolder(placeHolder: string, why: string): Promise<WorkspaceFolder | undefined> {
   const folders = workspace.workspaceFolders ?? [];
   if (folders.length === 0) {
@@ -21,7 +21,7 @@ export async function exists(file: Uri): Promise<boolean> {
   }
 }
 
-/** Undefined if the file is not below the folder. */
+/** Returns the file's path relative to the folder, or undefined if it is outside. */
 export function pathWithin({ path: folder }: Uri, { path }: Uri): string | undefined {
   const prefix = folder.replace(/\/?$/, '/');
   return path.startsWith(prefix) ? path.slice(prefix.length) : undefined;

@@ -1,4 +1,4 @@
-/** The knowledge base of a folder in the editor: sections are written as edits that can be undone. */
+/** Writes sections to a folder's knowledge base (a Markdown file), as undoable editor edits. */
 
 import { commands, Range, TextEdit, Uri, WorkspaceEdit, type WorkspaceFolder, window, workspace } from 'vscode';
 import { decodeLossy, decodeText, type Encoding, encodeText } from '../../core/text/encoding';
@@ -6,7 +6,7 @@ import { knowledgeBases, type Section, type Upsert, upsert } from '../../design/
 import { readRegularFile } from './files';
 import { chooseFolder, exists } from './folders';
 
-/** How something ended, in a sentence; `file` is what there is to look at. */
+/** The result of an action, for a notification. `done` is false on failure; `file` is offered for opening. */
 export interface Outcome {
   readonly done: boolean;
   readonly text: string;
@@ -36,7 +36,7 @@ export async function saveSection(section: Section): Promise<Outcome | undefined
   return folder && writeSection(section, folder);
 }
 
-/** As `saveSection`, for a folder that is known. */
+/** Adds or updates a section in this folder's knowledge base. Errors are returned as a failed outcome. */
 export async function writeSection(section: Section, folder: WorkspaceFolder): Promise<Outcome> {
   try {
     const file = await knowledgeBaseOf(folder);
@@ -70,9 +70,9 @@ async function update(file: Uri, shown: string, section: Section): Promise<Outco
   const document = await workspace.openTextDocument(file);
   const unsaved = document.isDirty;
   if (!unsaved) {
-    // What the editor shows may be older than the file.
+    // The editor's copy may be stale if another program has changed the file.
     if (asShown(stored.text) !== asShown(document.getText())) return { done: false, text: justChanged(shown), file };
-    // The editor would give all lines one ending.
+    // Bypass the editor, which would normalise mixed line endings.
     if (isMixed(stored.text)) return await updateBytes(file, shown, stored.text, stored.encoding, section);
   }
   const result = upsert(document.getText(), section);

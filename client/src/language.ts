@@ -15,7 +15,7 @@ const configuration: LanguageConfiguration = {
   ],
 };
 
-/** VS Code would prefer our configuration to that of an Elixir extension, so there is one only as long as there is no other. */
+/** Registers the configuration only while no other extension provides one, because ours would override it. */
 export function configureLanguage(): Disposable {
   return unlessContributed(
     (contributes) => contributes.languages?.some(({ id, configuration }) => id === 'elixir' && configuration !== undefined),

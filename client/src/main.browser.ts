@@ -7,13 +7,13 @@ export { deactivate } from './extension';
 
 type Port = ConstructorParameters<typeof BrowserMessageReader>[0] & ConstructorParameters<typeof BrowserMessageWriter>[0];
 
-/** The browser's own; declared here because the types of a page are not those of an extension. */
+/** The browser's global Worker, declared here because the extension is compiled without DOM types. */
 declare const Worker: new (url: string, options: { readonly name: string }) => Port & { terminate(): void };
 
 export function activate(context: ExtensionContext): Promise<void> {
   const url = Uri.joinPath(context.extensionUri, 'dist', 'server.js').toString(true);
   let worker: InstanceType<typeof Worker> | undefined;
-  // VS Code wraps `Worker`, so that the client would not know a worker as one: it is given its two ends.
+  // VS Code wraps `Worker`, so the language client would not recognise one. Pass a reader and a writer instead.
   const start = async (): Promise<MessageTransports> => {
     // A worker outlives its connection: a restart must not leave one behind.
     worker?.terminate();

@@ -1,4 +1,4 @@
-/** The extension on a desktop, or on the machine that it is connected to. */
+/** The extension's entry point under Node: on the desktop, or in a remote extension host. */
 import { type ExtensionContext, Uri } from 'vscode';
 import { LanguageClient, TransportKind } from 'vscode-languageclient/node';
 import { provideTools } from './assistants';

@@ -1,6 +1,6 @@
 /**
- * The extension, on a desktop and in a browser. Both are one file, most of which they share; what only one of them can load is loaded where it
- * runs.
+ * The entry point of the single bundle for desktop and browser. Host-specific code is imported lazily, because the other host cannot load
+ * it.
  */
 import type { ExtensionContext } from 'vscode';
 

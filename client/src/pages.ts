@@ -1,14 +1,13 @@
-/** The rules' pages, which are shipped with the extension. */
+/** Opens the rule documentation that ships with the extension. */
 
 import { commands, type ExtensionContext, languages, Uri, window } from 'vscode';
 import { retiredRule } from '../../core/lint/retired';
 
-/** The folder of the pages. */
 export function pagesOf(context: ExtensionContext): Uri {
   return Uri.joinPath(context.extensionUri, 'docs', 'rules');
 }
 
-/** Shows the page of a rule; without one, of the rule that the user picks, those under the caret first. */
+/** Opens a rule's documentation. Without `rule`, shows a picker that lists the rules reported at the caret first. */
 export async function explainRule(context: ExtensionContext, rule: unknown, heading?: unknown): Promise<void> {
   const rules = rulesOf(context);
   const chosen = typeof rule === 'string' ? rule : await pickRule(rules);
@@ -21,7 +20,7 @@ export async function explainRule(context: ExtensionContext, rule: unknown, head
   try {
     await commands.executeCommand('markdown.showPreview', page.with({ fragment: typeof heading === 'string' ? anchorOf(heading) : '' }));
   } catch {
-    // The preview is an extension, which can be turned off.
+    // The built-in Markdown preview extension may be disabled.
     await window.showTextDocument(page);
   }
 }
@@ -45,7 +44,7 @@ export interface RuleSummary {
   readonly summary: string;
 }
 
-/** From the setting that names every rule: in a browser the folder of the pages cannot be listed. */
+/** Reads the rules from the schema of the `netsplit.rules` setting, because a browser cannot list the documentation folder. */
 export function rulesOf(context: ExtensionContext): readonly RuleSummary[] {
   const general: GeneralSettings = context.extension.packageJSON.contributes.configuration[0];
   const { properties } = general.properties['netsplit.rules'];

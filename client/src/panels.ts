@@ -1,4 +1,4 @@
-/** What the panels of the pages share. */
+/** Helpers shared by the webview panels. */
 import { commands, type ExtensionContext, env, Range, Uri, ViewColumn, type Webview, type WebviewPanel, window } from 'vscode';
 import { documentOf, type PageKind } from '../webview/html';
 
@@ -14,7 +14,7 @@ export async function copy(text: string): Promise<void> {
   window.setStatusBarMessage('Copied.', 3000);
 }
 
-/** Where a link opens, so that the page stays in view. */
+/** Returns the editor column in which to open a link without covering the panel. */
 export function columnBeside({ viewColumn }: WebviewPanel): ViewColumn {
   return viewColumn === ViewColumn.One ? ViewColumn.Two : ViewColumn.One;
 }

@@ -2,12 +2,13 @@
 import { Position, Range, SnippetTextEdit, type TextEditor, type Uri, WorkspaceEdit, window, workspace } from 'vscode';
 
 /**
- * VS Code opens the preview only if a change needs confirmation, and it unticks that change. So the mark goes on a change that does nothing,
- * and the real ones stay ticked. `snippets` are the parts of `edit` in `file`, if it has tab stops. No file is saved.
+ * Previews and applies `edit` without saving. `snippets` are its edits in `file`, if it has tab stops.
+ * VS Code opens the preview only if a change has `needsConfirmation`, and unticks that change. So the flag goes on a no-op change, and the
+ * real ones stay ticked.
  */
 export async function previewEdit(label: string, edit: WorkspaceEdit, file: Uri, snippets: readonly SnippetTextEdit[]): Promise<void> {
   const confirmation = { label, needsConfirmation: true };
-  // The preview does not list the creation of a file that exists.
+  // Creating an existing file is a no-op that the preview does not list.
   if (file.scheme === 'untitled') edit.insert(file, new Position(0, 0), '', confirmation);
   else edit.createFile(file, { ignoreIfExists: true }, confirmation);
   const column = window.activeTextEditor?.viewColumn;
@@ -17,7 +18,7 @@ export async function previewEdit(label: string, edit: WorkspaceEdit, file: Uri,
 
 const firstStop = /(?<!\\)\$\{1:(?:\\.|[^\\}])*\}/;
 
-/** The server's snippets have only escapes and tab stops. */
+/** Converts a snippet to plain text. Handles only escapes and tab stops, which is all that the server uses. */
 const insertedText = (snippet: string): string => snippet.replace(/\\(.)|\$\{\d+:|\}/g, '$1');
 
 /** If the preview's diff was open, VS Code has inserted the snippets as plain text. This replaces that text with the snippets. */
@@ -30,7 +31,7 @@ async function restoreTabStops({ document, selection }: TextEditor, snippets: re
     const text = insertedText(snippet.value);
     const start = range.start.translate(addedLines);
     const inserted = new Range(start, document.positionAt(document.offsetAt(start) + text.length));
-    // The user has unticked a change.
+    // Give up if the text differs: the user has unticked a change.
     if (document.getText(inserted) !== text) return;
     again.push(Object.assign(new SnippetTextEdit(inserted, snippet), { keepWhitespace: true }));
     addedLines = inserted.end.line - range.end.line;

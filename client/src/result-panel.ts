@@ -1,4 +1,4 @@
-/** The one panel that shows a diagnosis, a race or a drill. It is restored after a reload of the window. */
+/** A singleton webview panel for one kind of result: diagnosis, race or drill. It is restored after a window reload. */
 import { commands, type ExtensionContext, type ViewColumn, type WebviewPanel, window } from 'vscode';
 import { createOutbox, isAcknowledgement, type Outbox } from '../webview/delivery';
 import type { PageKind } from '../webview/html';
@@ -30,7 +30,7 @@ export interface ResultPage<Shown> {
   readonly type: ResultType;
   titleOf(shown: Shown): string;
   isShown(state: unknown): state is Shown;
-  /** Does what the page's links and buttons ask. A file opens in `column`. */
+  /** Handles a message from the page's links and buttons. Files should open in `column`. */
   receive(message: unknown, shown: Shown, column: ViewColumn): Promise<void>;
   /** The failures that an assistant can investigate. */
   subjectsOf?(shown: Shown): readonly Subject[];
@@ -46,7 +46,7 @@ interface OpenPage<Shown> {
   shown: Shown | undefined;
 }
 
-/** Whoever follows a link comes back to what was unfolded. */
+/** Keep the hidden page alive, so that expanded sections are still open when the user returns from a link. */
 const options = { enableFindWidget: true, retainContextWhenHidden: true };
 
 export function createResultPanel<Shown>(

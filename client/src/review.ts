@@ -17,7 +17,7 @@ import { explainCommand, type FileParams, type ProjectReview, reviewOfProject } 
 import { reviewPage } from '../webview/review/page';
 import { chooseFolder } from './folders';
 
-/** Opens a file at a line, which counts from 1: what the links of the page run. */
+/** The command behind the page's source links. Opens a file at a one-based line. */
 const openCommand = 'netsplit.openPlace';
 const copyCommand = 'netsplit.copyCommand';
 const pageCommands = { open: openCommand, explain: explainCommand, drill: 'netsplit.drillApplication', copy: copyCommand };
@@ -30,10 +30,9 @@ const reasons = {
 const viewType = 'netsplit.review';
 const options: WebviewOptions = { enableCommandUris: Object.values(pageCommands), localResourceRoots: [] };
 
-/** The file whose project the page shows, for the time after a reload of the window. */
+/** The workspace state key of the file whose project was last reviewed, to restore the page after a window reload. */
 const lastFile = 'netsplit.reviewed';
 
-/** Offers the command. */
 export function registerReview({ workspaceState }: ExtensionContext, client: BaseLanguageClient): Disposable {
   let panel: WebviewPanel | undefined;
 
@@ -45,7 +44,7 @@ export function registerReview({ workspaceState }: ExtensionContext, client: Bas
     return opened;
   }
 
-  /** Whoever follows a link comes back to what was unfolded. */
+  /** Creates the panel. It stays alive while hidden, so that expanded sections are still open when the user returns from a link. */
   const newPage = (): WebviewPanel =>
     adopt(
       window.createWebviewPanel(viewType, 'Cluster Review', ViewColumn.Active, {
@@ -62,7 +61,7 @@ export function registerReview({ workspaceState }: ExtensionContext, client: Bas
     try {
       if (file !== undefined) await show(Uri.parse(file, true));
     } finally {
-      // A project that is gone leaves no empty page.
+      // Close the panel if the review could not be rebuilt, for example because the project is gone.
       if (restored.webview.html === '') restored.dispose();
     }
   }
@@ -72,7 +71,7 @@ export function registerReview({ workspaceState }: ExtensionContext, client: Bas
     if (file && (await show(file))) panel?.reveal();
   }
 
-  /** Whether there is a review. */
+  /** Reviews the file's project and renders the page. Returns false if cancelled or if no review is possible. */
   async function show(file: Uri): Promise<boolean> {
     const found = await window.withProgress(
       { location: ProgressLocation.Notification, title: 'Reviewing the cluster', cancellable: true },
@@ -111,7 +110,7 @@ export function registerReview({ workspaceState }: ExtensionContext, client: Bas
   return { dispose: () => registrations.forEach((registration) => void registration.dispose()) };
 }
 
-/** The file that is being edited; without one, one of the folder that is open or picked. */
+/** Returns the active editor's file, or else the `mix.exs` of the chosen workspace folder. */
 async function fileToReview(): Promise<Uri | undefined> {
   const document = window.activeTextEditor?.document;
   if (document && !document.isUntitled && document.uri.scheme !== 'output') return document.uri;

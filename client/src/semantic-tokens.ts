@@ -1,4 +1,7 @@
-/** Colours for Elixir where no other extension has a grammar. A grammar of our own would compete with theirs, and could not be withdrawn. */
+/**
+ * Highlights Elixir with semantic tokens if no other extension has a grammar. A grammar of our own would conflict with theirs, and cannot
+ * be unregistered.
+ */
 import {
   CancellationError,
   type CancellationToken,
@@ -28,7 +31,7 @@ function registerProvider(client: BaseLanguageClient): Disposable {
     const tokens = client.isRunning()
       ? await client.sendRequest(SemanticTokensRequest.type, { textDocument }, token).catch(() => null)
       : null;
-    // VS Code keeps the colours that it has, for example while the server restarts.
+    // On a CancellationError VS Code keeps the existing highlighting, for example while the server restarts.
     if (!tokens) throw new CancellationError();
     return new SemanticTokens(Uint32Array.from(tokens.data));
   }

@@ -1,4 +1,4 @@
-/** Completes the prefixes of snippets, with the names that the file's Mix project declares. */
+/** Provides snippet completions, filled in with names from the file's Mix project. */
 import {
   type CompletionItem,
   CompletionItemKind,
@@ -28,7 +28,7 @@ const maxSources = 2000;
 
 export function provideSnippets({ extensionUri }: ExtensionContext): Disposable {
   let shipped: readonly Snippet[] | undefined;
-  /** VS Code asks again after each key, so the project is read once for the prefix that is being typed. */
+  /** Caches the project while one prefix is being typed, because VS Code requests completions on every keystroke. */
   let cached: { readonly place: string; readonly project: Promise<ProjectFacts | undefined>; sources?: Promise<string[]> } | undefined;
 
   async function provideCompletionItems(document: TextDocument, position: Position): Promise<CompletionList | undefined> {
@@ -55,7 +55,7 @@ export function provideSnippets({ extensionUri }: ExtensionContext): Disposable 
         detail: snippet.description,
         insertText: new SnippetString(bodyFor(snippet, target)),
         range: new Range(position.translate(0, -typed.length), position),
-        // After `ra`, any further letter must close the list at once: `rate` is a fuzzy match of `ra-start-cluster`.
+        // Until a hyphen is typed, any further letter must close the list. Otherwise `rate` would fuzzy-match `ra-start-cluster`.
         filterText: hasHyphen ? snippet.prefix : typed,
         sortText: String(rank).padStart(3, '0'),
         preselect: hasHyphen,
@@ -67,7 +67,10 @@ export function provideSnippets({ extensionUri }: ExtensionContext): Disposable 
   return languages.registerCompletionItemProvider('elixir', { provideCompletionItems }, '-');
 }
 
-/** While its list is open, VS Code asks only the providers that returned an item and `isIncomplete`. This item is never shown. */
+/**
+ * Returns an invisible item, so that VS Code asks again. While the list is open, it re-queries only providers that returned an item and
+ * `isIncomplete`.
+ */
 function askAgain(typed: string): CompletionList {
   return { items: [{ label: typed, filterText: ' ' }], isIncomplete: true };
 }
@@ -82,12 +85,15 @@ function read(file: Uri): Promise<string | undefined> {
   return readRegularFile(file).then(decodeLossy, () => undefined);
 }
 
-/** A project's names need no listing of folders. */
+/** Reads the project without listing folders: snippets need only its names. */
 async function projectIn(root: Uri | undefined): Promise<ProjectFacts | undefined> {
   return root && projectFacts({ now: Date.now(), read: (path) => read(Uri.joinPath(root, path)), list: async () => [] });
 }
 
-/** The project's open documents, the newest first, and then its files. A virtual file system is too slow to search during typing. */
+/**
+ * Returns the texts of the project's open documents, newest first, and then of its files on disk. A virtual file system is too slow to
+ * search while typing.
+ */
 async function sourcesIn(root: Uri | undefined): Promise<string[]> {
   if (!root) return [];
   const open = workspace.textDocuments.filter(({ uri }) => /^(?:apps\/[^/]+\/)?lib\/.*\.ex$/.test(pathWithin(root, uri) ?? ''));

@@ -1,4 +1,4 @@
-// One file for the extension host and for the pages, so that the extension carries the wizard once. Only the host has `module`.
+// One bundle serves the extension host and the webviews, so that the wizard ships only once. `module` exists only in the host.
 
 if (typeof module === 'object')
   Object.assign(module.exports, {

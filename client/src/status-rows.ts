@@ -1,4 +1,4 @@
-/** What the language status says about the file in the active editor: plain data, row by row. */
+/** Computes the language status rows for the active file, as plain data. */
 
 import { counted } from '../../core/text/words';
 import type { FileStatus } from '../../core/workspace/protocol';
@@ -21,13 +21,13 @@ export interface Counts {
   readonly hint: number;
 }
 
-/** Milliseconds of linting from which on every change of a file is felt. */
+/** Linting a file for at least this long is reported as slow, because it is noticeable on every change. */
 export const slow = 1000;
 
-/** Instead of findings that may be old. */
+/** Shown during linting, in place of counts that may be stale. */
 export const looking: Row = { text: 'Netsplit is checking this file', busy: true };
 
-/** How the server is, and what it found in this file and in the others. */
+/** Shows the server's state, or else the finding counts for this file and for all others. */
 export function findingsRow(state: ServerState, status: FileStatus | undefined, here: Counts, elsewhere: number): Row {
   if (state === 'starting') return { text: 'Netsplit is starting', busy: true };
   if (state === 'stopped') {
@@ -53,7 +53,7 @@ export function findingsRow(state: ServerState, status: FileStatus | undefined, 
   };
 }
 
-/** Which `.netsplit.json` holds; `name` is how the user knows it. */
+/** Shows which `.netsplit.json` applies to the file. `name` converts its URI to a display path. */
 export function configurationRow({ configuration, configurationErrors = 0 }: FileStatus, name: (uri: string) => string): Row {
   if (configuration === undefined) {
     return { text: 'No .netsplit.json', detail: 'VS Code settings apply', command: { title: 'Create', command: 'netsplit.createConfig' } };
@@ -67,7 +67,7 @@ export function configurationRow({ configuration, configurationErrors = 0 }: Fil
   };
 }
 
-/** What makes findings late or incomplete; undefined when nothing does. */
+/** Shows why findings may be missing or slow to arrive. Returns undefined if there is no such problem. */
 export function limitRow({ took = 0, projectTooLarge = false, unfinished = [], problem }: FileStatus): Row | undefined {
   if (problem) {
     const detail = problem.template ? problem.cause : `line ${problem.line}: ${problem.cause}`;

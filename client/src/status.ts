@@ -19,15 +19,15 @@ import { type Counts, configurationRow, findingsRow, limitRow, looking, type Row
 
 const selector = [{ language: 'elixir' }, { pattern: '**/*.livemd' }];
 
-/** Milliseconds for which what is shown may be old. */
+/** The debounce delay after typing, and how long to wait for the server before showing a busy indicator. */
 const unnoticed = 300;
 
-/** Shows it from now on; `linted` fires when a document's diagnostics have arrived. */
+/** Creates the language status items and keeps them up to date. `linted` fires when a document's diagnostics have arrived. */
 export function showStatus(client: BaseLanguageClient, linted: Event<void>): Disposable {
   const findings = languages.createLanguageStatusItem('netsplit.findings', selector);
   findings.name = 'Netsplit: Findings';
   fill(findings, findingsRow('starting', undefined, { error: 0, warning: 0, info: 0, hint: 0 }, 0));
-  /** Those rows come and go. */
+  /** The optional status items, by id. Each exists only while it has a row to show. */
   const others = new Map<string, LanguageStatusItem>();
 
   function show(id: string, name: string, row: Row | undefined, where: DocumentSelector = selector): void {
@@ -49,7 +49,7 @@ export function showStatus(client: BaseLanguageClient, linted: Event<void>): Dis
     const document = window.activeTextEditor?.document;
     const state = stateOf(client);
     if (!document || languages.match(lintedDocuments, document) === 0) return;
-    // A server that is looking at something answers afterwards.
+    // A busy server replies only after linting, so show a spinner if the reply is slow.
     const waiting = setTimeout(() => fill(findings, looking), unnoticed);
     const status = state === 'running' ? await statusOf(client, document) : undefined;
     clearTimeout(waiting);
@@ -59,7 +59,7 @@ export function showStatus(client: BaseLanguageClient, linted: Event<void>): Dis
     show('netsplit.limit', 'Netsplit: Limits', status && limitRow(status), lintedDocuments);
   }
 
-  // One update at a time: of those that are asked for meanwhile the last one counts.
+  // Run one update at a time. Requests that arrive meanwhile are coalesced into one more update.
   let updating: Promise<void> | undefined;
   let isAskedAgain = false;
   function refresh(): void {
@@ -117,7 +117,7 @@ function stateOf({ state }: BaseLanguageClient): ServerState {
   return state === State.Starting ? 'starting' : 'stopped';
 }
 
-/** Undefined when the server ended meanwhile: its next state is shown soon. */
+/** Returns undefined if the request fails, as when the server has stopped. The state change triggers another update. */
 async function statusOf(client: BaseLanguageClient, { uri }: TextDocument): Promise<FileStatus | undefined> {
   try {
     return await client.sendRequest<FileStatus>(fileStatus, { uri: client.code2ProtocolConverter.asUri(uri) });

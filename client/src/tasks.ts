@@ -1,4 +1,4 @@
-/** Tasks that run the command line over a folder; `$netsplit` turns its lines into problems. */
+/** Provides VS Code tasks that run `netsplit check`. The `$netsplit` problem matcher parses their output. */
 import {
   type Disposable,
   ShellExecution,
@@ -14,17 +14,17 @@ import {
 
 const type = 'netsplit';
 
-/** What `tasks.json` says; the manifest describes each part. */
+/** A task's entry in `tasks.json`. The fields are documented in package.json. */
 interface Definition extends TaskDefinition {
   readonly paths?: readonly string[];
   readonly arguments?: readonly string[];
   readonly executable?: readonly string[];
 }
 
-/** `--no`: a package that is not installed is not fetched either. */
+/** `--no` stops npx from downloading the package if it is not installed. */
 const installed = ['npx', '--no', '--', 'netsplit'];
 
-/** Offers a task for each folder of a disk, and runs those of `tasks.json`. */
+/** Provides a task for each workspace folder on disk, and resolves the tasks in `tasks.json`. */
 export function provideTasks(): Disposable {
   const provider: TaskProvider = {
     provideTasks: () =>

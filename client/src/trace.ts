@@ -1,9 +1,9 @@
-/** The log, and what the client and the server say to each other in it. */
+/** Writes the LSP trace to the extension's log. */
 import { type Disposable, EventEmitter, LogLevel, type LogOutputChannel, workspace } from 'vscode';
 
 /**
- * The channel that the client traces into. The client traces only where the level of the log is `trace`; here `netsplit.trace.server` alone turns
- * it on, whatever that level is.
+ * Wraps the log as the language client's trace channel. The client normally traces only at log level `trace`; with this wrapper,
+ * `netsplit.trace.server` alone enables tracing.
  */
 export function createTrace(log: LogOutputChannel): LogOutputChannel {
   const isOn = (): boolean => workspace.getConfiguration('netsplit').get('trace.server') !== 'off';

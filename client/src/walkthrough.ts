@@ -36,7 +36,7 @@ export function registerWalkthrough({ extensionUri }: ExtensionContext, client: 
 
   return Disposable.from(
     commands.registerCommand('netsplit.openExample', async () => {
-      // An example that was edited may no longer have the bug.
+      // Reuse an open example only if it is unedited: otherwise it may no longer have the bug.
       example = workspace.textDocuments.find((document) => document.isUntitled && document.getText() === content);
       await showExample();
     }),

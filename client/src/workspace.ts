@@ -3,7 +3,7 @@ import { commands, window } from 'vscode';
 import type { BaseLanguageClient } from 'vscode-languageclient';
 import { lintWorkspace as request, type WorkspaceSummary } from '../../core/workspace/protocol';
 
-/** Has every file linted, and shows what was found. How far it has come is shown by the server, in the status bar. */
+/** Asks the server to lint every file, and shows a summary. The server reports its own progress in the status bar. */
 export async function lintWorkspace(client: BaseLanguageClient): Promise<WorkspaceSummary | undefined> {
   if (!client.isRunning()) {
     void window.showErrorMessage('The Netsplit server is not running.');

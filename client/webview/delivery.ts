@@ -12,7 +12,7 @@ export interface Acknowledgement {
 export interface Outbox {
   /** Replaces an unacknowledged message of the same type. */
   send(message: ToPage): void;
-  /** The page has loaded, for the first time or again. */
+  /** Posts all unacknowledged messages. Call it whenever the page has loaded. */
   resend(): void;
   acknowledge(acknowledgement: Acknowledgement): void;
 }

@@ -1,4 +1,4 @@
-/** Form fields with label, note and error, on the components of VS Code's look. */
+/** Form fields with a label, a note and an error, built on VS Code-styled web components. */
 import type { VscodeSingleSelect } from '@vscode-elements/elements/dist/vscode-single-select/vscode-single-select.js';
 import type { VscodeTextfield } from '@vscode-elements/elements/dist/vscode-textfield/vscode-textfield.js';
 import { html, type TemplateResult } from 'lit';
@@ -12,16 +12,16 @@ export interface FieldChoice {
 }
 
 interface Field {
-  /** Unique on the page, and a valid id. */
+  /** The HTML element id, unique on the page. */
   readonly id: string;
   readonly label: string;
   /** One line below the field. */
   readonly note?: string | undefined;
-  /** Why what stands there cannot be used; takes the place of the note. */
+  /** A validation error, shown instead of the note. */
   readonly error?: string | undefined;
 }
 
-/** A list to choose one entry from. */
+/** Renders a dropdown. */
 export function select(field: Field, choices: readonly FieldChoice[], value: string, choose: (id: string) => void): TemplateResult {
   return frame(
     field,
@@ -41,7 +41,7 @@ export function select(field: Field, choices: readonly FieldChoice[], value: str
   );
 }
 
-/** A line of text. `type` is called with every change. */
+/** Renders a single-line text input. The `type` callback is called on every change. */
 export function textField(field: Field, value: string, type: (text: string) => void): TemplateResult {
   return frame(
     field,
@@ -56,10 +56,10 @@ export function textField(field: Field, value: string, type: (text: string) => v
   );
 }
 
-/** The room that a list needs, in pixels: ten entries and a description. */
+/** The height of an open dropdown in pixels: ten entries and a description. */
 const listHeight = 300;
 
-/** Lets the list open to the side on which there is more room for it. */
+/** Opens the dropdown upwards if it does not fit below and there is more room above. */
 function place({ currentTarget }: Event): void {
   const list = currentTarget as VscodeSingleSelect;
   const { top, bottom } = list.getBoundingClientRect();
@@ -80,7 +80,8 @@ function note({ id, note: text, error }: Field): TemplateResult {
 }
 
 /**
- * The control that has the focus is inside of the component, where no id of the page can be named: the note is given to it as its description.
+ * Returns a ref callback that sets `aria-description` and `aria-invalid` on the inner control. That control is in a shadow DOM, so it
+ * cannot refer to the note by id.
  */
 function describing({ note: text, error }: Field): (element?: Element) => void {
   return (element) => {

@@ -1,4 +1,4 @@
-/** The page's end of the line to the extension, and the state that VS Code keeps for the page while it is not shown. */
+/** The webview's message channel to the extension, and the state that VS Code persists while the webview is hidden. */
 import { createInbox } from './delivery';
 import type { DiagnosisRequest } from './diagnosis/messages';
 import type { DrillRequest } from './drill/messages';
@@ -13,15 +13,14 @@ interface WebviewApi {
 
 declare function acquireVsCodeApi(): WebviewApi;
 
-/** The line to the extension. */
 export interface Line {
   say(message: ToExtension | DiagnosisRequest | RaceRequest | DrillRequest | RunRequest): void;
-  /** What was kept; undefined the first time. It comes from outside: check it. */
+  /** Returns the persisted state, or undefined on first load. The caller must validate it. */
   kept(): unknown;
   keep(state: unknown): void;
 }
 
-/** Opens the line; messages that are not of ours are dropped. */
+/** Connects to the extension. Incoming messages that are not a valid `ToPage` are ignored. */
 export function openLine(hear: (message: ToPage) => void): Line {
   const api = acquireVsCodeApi();
   const receive = createInbox(hear, (acknowledgement) => api.postMessage(acknowledgement));

@@ -1,7 +1,6 @@
-/** The document that the page lives in. */
+/** The HTML shell of a webview. */
 import { pageDocument } from '../../core/picture/look';
 
-/** The design page, the simulator by itself, or the page of a diagnosis, a race or a drill. */
 export type PageKind = 'design' | 'simulator' | 'diagnosis' | 'race' | 'drill';
 
 const titles: Readonly<Record<PageKind, string>> = {
@@ -12,7 +11,7 @@ const titles: Readonly<Record<PageKind, string>> = {
   drill: 'Drill',
 };
 
-/** Nothing but the one script may run or be loaded; styles come with it as style sheets that it constructs. */
+/** Returns the HTML document. Its content security policy allows only `script`, which adds the styles as constructed style sheets. */
 export function documentOf({ kind, script, nonce }: { readonly kind: PageKind; readonly script: string; readonly nonce: string }): string {
   return pageDocument({
     title: titles[kind],

@@ -1,4 +1,4 @@
-/** The script of the design page, the simulator, and the pages of a diagnosis, a race and a drill. Each asks the extension only for what touches files. */
+/** The entry point of all webviews with scripts: design, simulator, diagnosis, race and drill. */
 import '@vscode-elements/elements/dist/vscode-button/index.js';
 import '@vscode-elements/elements/dist/vscode-checkbox/index.js';
 import '@vscode-elements/elements/dist/vscode-label/index.js';
@@ -22,7 +22,7 @@ import raceStyle from './race/race.css';
 import { runSimulator } from './simulator/page';
 import simulatorStyle from './simulator/simulator.css';
 
-/** A page has the shared look and its own style, never that of another page. */
+/** Each page loads the shared styles and its own, never another page's. */
 const pages: Readonly<Record<PageKind, { readonly style: string; run(root: HTMLElement): void }>> = {
   simulator: { style: simulatorStyle, run: runSimulator },
   design: { style: designStyle + questionsStyle + figuresStyle + evaluationStyle, run: runDesign },

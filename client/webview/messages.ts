@@ -1,8 +1,8 @@
-/** What the pages and the extension say to each other: plain data, which either side checks before it uses it. */
+/** Messages between the webviews and the extension. They are plain data, validated by the receiver. */
 import type { Place } from '../../core/picture/types';
 import type { ProjectFacts } from '../../design/code/types';
 
-/** What a page asks of the extension. Answers are read like those of a file. */
+/** A message from a page to the extension. `answers` is parsed like an answers file. */
 export type ToExtension =
   | { readonly type: 'ready' }
   /** The name of the decision, for the tab. It is empty while there is none. */
@@ -10,13 +10,13 @@ export type ToExtension =
   | { readonly type: 'copy'; readonly text: string }
   | { readonly type: 'create-files' | 'save' | 'simulate' | 'open'; readonly answers: unknown };
 
-/** What code builds on, as a message can carry it. */
+/** `ProjectFacts` in serialisable form: the `files` map becomes a list of entries. */
 export type ProjectView = Omit<ProjectFacts, 'files'> & { readonly files: readonly (readonly [path: string, text: string])[] };
 
-/** What the extension tells a page. */
+/** A message from the extension to a page. */
 export type ToPage =
   | { readonly type: 'project'; readonly project: ProjectView }
-  /** Answers take the place of those that are shown. The page keeps `root`, the URI of its project, for the next window. */
+  /** Replaces the page's answers. `root` is the project's URI, which the page persists across window reloads. */
   | {
       readonly type: 'answers';
       readonly answers: unknown;
@@ -24,7 +24,7 @@ export type ToPage =
       readonly notice?: string | undefined;
       readonly saved?: string | undefined;
     }
-  /** A scenario in the form of a file for the simulator. */
+  /** Loads a scenario, in its JSON file format, into the simulator. */
   | { readonly type: 'simulation'; readonly scenario: unknown }
   | { readonly type: ResultType; readonly shown: unknown }
   /** Without `run`, the page removes the status that it shows. */
@@ -43,12 +43,15 @@ export interface Verification {
   readonly verdict: 'fixed' | 'not-fixed' | 'worse' | 'not-reproduced';
   readonly conclusion: string;
   readonly reasons: readonly (Partial<Place> & { readonly message: string })[];
-  /** The name of the old version. */
+  /** The label of the base commit, such as `HEAD (abc1234)`. */
   readonly against: string;
   readonly checks: readonly Readonly<Record<'name' | 'before' | 'after', string>>[];
 }
 
-/** A verdict has its own links, because the result below it may be from another project. */
+/**
+ * Messages from a verification's links and button. `open-reason` is separate from `open-place`, because the result shown below may be from
+ * another project.
+ */
 export type VerdictRequest = { readonly type: 'verify-against' } | ({ readonly type: 'open-reason' } & Place);
 
 export function isVerdictRequest(value: unknown): value is VerdictRequest {
@@ -58,10 +61,10 @@ export function isVerdictRequest(value: unknown): value is VerdictRequest {
 
 export type RunRequest = { readonly type: 'cancel-run' | 'show-output' | 'ask-assistant' } | VerdictRequest;
 
-/** What is shown is a `ShownInvestigation`, a `ShownRace` or a `ShownDrill`. */
+/** Tags a message's `shown` as a `ShownInvestigation`, a `ShownRace` or a `ShownDrill`. */
 export type ResultType = 'investigation' | 'race' | 'drill';
 
-/** What a link to the source asks. */
+/** A request to open a source location. */
 export type OpenPlace = { readonly type: 'open-place' } & Place;
 
 export function isOpenPlace(value: unknown): value is OpenPlace {
@@ -82,14 +85,13 @@ const toExtension: Readonly<Record<ToExtension['type'], 'text' | 'answers' | und
   open: 'answers',
 };
 
-/** Whether the value is something that a page may ask. */
 export function isToExtension(value: unknown): value is ToExtension {
   if (!isRecord(value) || typeof value.type !== 'string' || !Object.hasOwn(toExtension, value.type)) return false;
   const needed = toExtension[value.type as ToExtension['type']];
   return needed === undefined || (needed === 'text' ? typeof value.text === 'string' : isRecord(value.answers));
 }
 
-/** Whether the value is something that the extension may tell a page; other scripts send messages, too. */
+/** Validates an incoming message. Other scripts also post messages to the window. */
 export function isToPage(value: unknown): value is ToPage {
   if (!isRecord(value)) return false;
   if (value.type === 'run-status') return value.run === undefined || isRecord(value.run);

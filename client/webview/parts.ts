@@ -1,9 +1,9 @@
-/** The components that the pages share, as templates. `core/picture/look.css` styles them. Every text becomes a text node. */
+/** Template components shared by the pages, styled by `core/picture/look.css`. Strings are rendered as text, never as HTML. */
 import { html, nothing, type TemplateResult } from 'lit';
 import { unsafeHTML } from 'lit/directives/unsafe-html.js';
 import { type Stage, sign as signHtml, stageName, type Tone } from '../../core/picture/look';
 
-/** The first line of a page. */
+/** Renders the small line above a page's title: the workflow stage and some context. */
 export function eyebrow(stage: Stage, facts: unknown): TemplateResult {
   return html`<p class="eyebrow">${unsafeHTML(stageName(stage))} <span>${facts}</span></p>`;
 }
@@ -12,12 +12,12 @@ export function title(text: unknown, tone?: Tone): TemplateResult {
   return html`<div class="title">${tone ? sign(tone) : nothing}<h1 tabindex="-1">${text}</h1></div>`;
 }
 
-/** A mark before a text that says the same. */
+/** Renders a decorative status icon. The adjacent text must convey the same meaning. */
 export function sign(tone: Tone): TemplateResult {
   return html`${unsafeHTML(signHtml(tone))}`;
 }
 
-/** On the page of a race or a drill whose last run has no result. */
+/** Renders a warning that the page shows an earlier run, if `why` is set. */
 export function outdatedNotice(why: string | undefined): TemplateResult {
   return html`<div role="status">${why ? html`<p class="callout caution">${sign('caution')} ${why} This page shows an earlier one.</p>` : nothing}</div>`;
 }
@@ -43,7 +43,7 @@ export function linkButton<Request>({ ask }: { ask(request: Request): void }, te
   return html`<button type="button" class="link" @click=${() => ask(request)}>${text}</button>`;
 }
 
-/** Source code, which scrolls by keyboard. */
+/** Renders a code block, focusable so that the keyboard can scroll it. */
 export function listing(path: string, text: string): TemplateResult {
   return html`<pre class="listing" tabindex="0" role="group" aria-label="Content of ${path}"><code>${text}</code></pre>`;
 }

@@ -1,20 +1,18 @@
-/** Texts of the core on the page: always as text nodes, with `code` between back ticks. */
+/** Renders messages, lists and tables. Strings are rendered as text, never as HTML. */
 import { html, type TemplateResult } from 'lit';
 import { inEditor } from './wording';
 
-/** A sentence in which what stands between back ticks is code. */
+/** Rewords the text for the editor, and wraps backtick spans in `<code>`. */
 export function prose(text: string): readonly (string | TemplateResult)[] {
   return inEditor(text)
     .split('`')
     .map((part, index) => (index % 2 === 1 ? html`<code>${part}</code>` : part));
 }
 
-/** A list of sentences. */
 export function bullets(items: readonly string[]): TemplateResult {
   return html`<ul>${items.map((item) => html`<li>${prose(item)}</li>`)}</ul>`;
 }
 
-/** Numbered steps. */
 export function steps(items: readonly string[]): TemplateResult {
   return html`<ol>${items.map((item) => html`<li>${prose(item)}</li>`)}</ol>`;
 }

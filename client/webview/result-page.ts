@@ -1,4 +1,4 @@
-/** What the pages of a diagnosis, a race and a drill do alike: they show a result that the extension sends, and keep it over a reload. */
+/** The shared logic of the diagnosis, race and drill pages: renders the result that the extension sends, and persists it across reloads. */
 import { html, render, type TemplateResult } from 'lit';
 import { type Line, openLine } from './host';
 import type { ResultType, RunStatus } from './messages';
@@ -9,13 +9,13 @@ interface ResultPage<Shown> {
   isShown(value: unknown): value is Shown;
   /** `assistantButton` is undefined in an editor without a chat. */
   view(shown: Shown, ask: Line['say'], isRunning: boolean, assistantButton: TemplateResult | undefined): unknown;
-  /** The result of a run can arrive while the user types elsewhere. */
+  /** Whether a result can arrive while the user types elsewhere. If so, the page must not steal the focus. */
   readonly arrivesUnasked: boolean;
 }
 
 export function runResultPage<Shown>(root: HTMLElement, { type, isShown, view, arrivesUnasked }: ResultPage<Shown>): void {
   let shown: Shown | undefined;
-  /** The status is not kept, because a reload of the window ends the run. */
+  /** Not persisted, because a window reload ends the run. */
   let run: RunStatus | undefined;
   let hasChat = false;
   const assistantButton = html`<vscode-button secondary @click=${() => line.say({ type: 'ask-assistant' })}>Investigate with the assistant</vscode-button>`;

@@ -1,13 +1,13 @@
-/** Netsplit's messages are worded for its command line. In VS Code, a flag in one of them becomes what the user can do there. */
+/** Rewords CLI messages for VS Code: commands and flags become the equivalent buttons, settings or file keywords. */
 import { enumerated } from '../../core/text/words';
 
-/** What a message comes from. `tests` are races from the tests, which have no race file. */
+/** The kind of run that produced a message. `tests` means races recorded from the tests, which have no race file. */
 export type Run = 'race' | 'tests' | 'drill' | 'verify';
 
-/** What stands for a flag. A keyword of the file comes before a setting. */
+/** The editor's equivalent of a CLI flag. In order of preference: a keyword of the race or drill file, a setting, or a phrase. */
 interface Way {
   readonly keyword?: string;
-  /** After `netsplit.`. The editor passes its value as the flag. */
+  /** The setting's name without the `netsplit.` prefix. Its value is passed to the CLI as the flag. */
   readonly setting?: string;
   readonly words?: string;
 }
@@ -55,7 +55,7 @@ export const ways: Readonly<Record<'race' | 'drill' | 'twoNodes', Readonly<Recor
   twoNodes: inBoth,
 };
 
-/** Whole commands, and the clauses in which a flag cannot just be exchanged. */
+/** Replacements for whole commands, and for phrases in which substituting only the flag would not work. */
 const phrases: readonly (readonly [RegExp, string])[] = [
   [/`netsplit doctor --probe`/g, '“Copy the probe”'],
   [/`netsplit decide --kind (\w+) --option ([\w-]+)`/g, 'in the wizard, the option “$2” for $1'],
@@ -87,17 +87,25 @@ const phrases: readonly (readonly [RegExp, string])[] = [
   [/run with `--nodes 1`, or write/g, 'write'],
 ];
 
-/** A word after a flag is its value, unless the flag has none or the sentence goes on with it. */
+/**
+ * Matches the value after a flag in prose. Excludes words that continue the sentence, and anything after `--explore`, which takes no value.
+ */
 const value = String.raw`(?<!--explore) (?!--|(?:and|or|to|in|on|for|if|with|as|is|are|must|can|cannot|once|says|runs|replays|needs|requires|names|chooses|adds|removes)\b)('[^']*'|[^\s\x60]*[^\s\x60.,;:)])`;
 const flag = `--([a-z][a-z-]*)(?:${value})?`;
 
-/** The user's text stands between quotes or backticks, or follows a colon. Other programs' commands stand between backticks. */
+/**
+ * Matches a sequence of flags. Also matches quoted text, code spans and text after a colon, so that flags in user text or in other
+ * programs' commands are skipped.
+ */
 const piece = new RegExp(
   String.raw`(?<![\w-])(?:(?:\x60${flag}\x60|${flag})(?:(?: and)? (?=\x60?--))?)+|"[^"]*"|\x60[^\x60]*\x60|: .*`,
   'g',
 );
 
-/** Without `run`, only whole commands are reworded. Indented lines are a program's output. */
+/**
+ * Rewords a CLI message for the editor. Individual flags are replaced only if `run` is given, and not in indented lines, which are program
+ * output.
+ */
 export function inEditor(text: string, run?: Run): string {
   const reworded = phrases.reduce((sofar, [pattern, words]) => sofar.replace(pattern, words), text);
   if (run === undefined || !reworded.includes('--')) return reworded;
@@ -111,14 +119,14 @@ export function inEditor(text: string, run?: Run): string {
   );
 }
 
-/** Undefined if a flag is not Netsplit's. */
+/** Describes the editor's equivalent of these flags. Returns undefined if one of them has none. */
 function wordingOf(flags: string, run: Run): string | undefined {
   if (run === 'verify') return wordingOf(flags, 'drill') ?? wordingOf(flags, 'race');
   const tool = run === 'drill' ? run : 'race';
   const byPlace = new Map<string, string[]>();
   for (const [, name = '', given = ''] of flags.matchAll(new RegExp(flag, 'g'))) {
     const { keyword, setting, words } = (Object.hasOwn(ways[tool], name) && ways[tool][name]) || {};
-    // A placeholder such as NAME says nothing.
+    // Omit a placeholder value such as NAME.
     const shown = /^[A-Z@]*$/.test(given) ? '' : given.replace(/^'(.*)'$/, '$1');
     const isWritten = keyword !== undefined && !(run === 'tests' && setting);
     const place = isWritten ? `a ${tool} file` : setting ? `the setting \`netsplit.${setting}\`` : words;
@@ -129,7 +137,7 @@ function wordingOf(flags: string, run: Run): string | undefined {
   return enumerated([...byPlace].map(([place, items]) => (items.length > 0 ? `${enumerated(items)} in ${place}` : place)));
 }
 
-/** The line of a file, if the value is written there as it is after the flag, or nearly. */
+/** Formats a flag as a line of a race or drill file, such as `nodes 3`. Keeps the value only if it is a number or a scenario. */
 function lineOf(keyword: string, given: string): string {
   if (keyword === 'scenarios' && given) return `scenarios [:${given.replaceAll('-', '_')}]`;
   return /^\d+$/.test(given) ? `${keyword} ${given}` : keyword;
@@ -138,7 +146,9 @@ function lineOf(keyword: string, given: string): string {
 /** The fields of a run's events that hold Netsplit's own sentences. */
 const worded = new Set(['reason', 'notes', 'coverage', 'details', 'stopped', 'problems', 'remedy', 'proof', 'caveats']);
 
-/** Names, steps, values and headlines are left as they are, and so is a detail that quotes the application. */
+/**
+ * Rewords the `rewordedFields` of a JSON value, recursively. Leaves all other fields unchanged, and any detail that quotes the application.
+ */
 export function withEditorWording<Value>(value: Value, run: Run, field = ''): Value {
   if (Array.isArray(value)) return value.map((item) => withEditorWording(item, run, field)) as Value;
   if (typeof value === 'string')

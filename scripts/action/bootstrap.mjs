@@ -22,7 +22,7 @@ try {
   process.exitCode = 2;
 }
 
-/** Throws unless the running Node can build Netsplit. */
+/** Sets the step output `path` to the running Node. Throws if it cannot build Netsplit. */
 function offerNode() {
   const [major = 0, minor = 0] = process.versions.node.split('.').map(Number);
   if (major < 20 || (major === 20 && minor < 10) || !searched.some((folder) => existsSync(path.join(folder, 'npm'))))
@@ -30,7 +30,10 @@ function offerNode() {
   setOutputs({ path: process.execPath });
 }
 
-/** The key is a hash of the sources: an action's folder has no `.git`, and a ref such as `main` moves. */
+/**
+ * Outputs the build's cache key and path. The key hashes the sources, because an action's folder has no `.git` and a ref such as `main`
+ * moves.
+ */
 function identify() {
   if (process.platform === 'win32') throw new Error('The action needs Linux or macOS. Use `runs-on: ubuntu-latest`.');
   const hash = createHash('sha256').update(`${process.version} ${process.platform} ${process.arch}`);

@@ -1,6 +1,6 @@
 import esbuild, { type BuildOptions, type BuildResult } from 'esbuild';
 
-/** Runs esbuild, which says itself what is wrong with the sources. */
+/** Runs esbuild. On a build error, exits without a stack trace, because esbuild has already printed the error. */
 export async function bundle(options: BuildOptions): Promise<BuildResult> {
   try {
     return await esbuild.build(options);

@@ -15,7 +15,7 @@ export interface Chunk {
   /** The source file, if this chunk is an entry point or the target of an `import()`. */
   readonly entry: string | undefined;
   readonly imports: readonly { readonly id: string; readonly isDynamic: boolean }[];
-  /** Gets other chunks from `loadChunk(id)`, and returns its exports. */
+  /** A function body that imports other chunks through `loadChunk(id)` and returns this chunk's exports. */
   readonly body: string;
 }
 
@@ -49,7 +49,7 @@ export async function splitIntoChunks(entryPoints: string[]): Promise<{ chunks: 
 
 const idOf = (file: string): string => path.basename(file, '.js');
 
-/** esbuild puts the imports of other chunks first, and the exports last. */
+/** Rewrites an ES module chunk as a function body. Relies on esbuild putting chunk imports first and exports last. */
 function asFunctionBody(module: string, imports: Metafile['outputs'][string]['imports']): string {
   let body = module
     .replace(/import(?:\{([^}]*)\}from)?"\.\/(\w+)\.js";/gy, (_, names: string | undefined, id: string) =>
@@ -57,7 +57,7 @@ function asFunctionBody(module: string, imports: Metafile['outputs'][string]['im
     )
     .replace(/export\{([\w$, ]*)\};\n$/, (_, names: string) => `return{${names.split(',').map(asProperty).join()}};`);
   for (const { path: target, external } of imports.filter(({ kind }) => kind === 'dynamic-import')) {
-    // The parser's library shadows `require` where it calls `import()`.
+    // Use `requireExternal`, because the parser library shadows `require` in the scope where it calls `import()`.
     const [specifier, load] = external
       ? [target, `requireExternal("${target}")`]
       : [`./${idOf(target)}.js`, `loadChunk("${idOf(target)}")`];
@@ -68,7 +68,10 @@ function asFunctionBody(module: string, imports: Metafile['outputs'][string]['im
 
 const asProperty = (exported: string): string => exported.split(' as ').reverse().join(':');
 
-/** A chunk copies its imports once, so it would miss a later assignment. esbuild also assigns late in an ES module that is `require`d. */
+/**
+ * Throws if a module needs live bindings: a chunk copies its imports once, and would miss later assignments. These occur with `export let`,
+ * and in an ES module that is `require`d.
+ */
 function refuseLiveBindings(inputs: Metafile['inputs']): void {
   for (const [file, { imports }] of Object.entries(inputs)) {
     const required = imports.find((to) => to.kind === 'require-call' && inputs[to.path]?.format === 'esm');
@@ -78,7 +81,7 @@ function refuseLiveBindings(inputs: Metafile['inputs']): void {
   }
 }
 
-/** Replaces each import of Node's or VS Code's modules with a call of `require`, which may stand in a function. */
+/** Replaces imports of Node and VS Code modules with `require` calls, which, unlike `import`, are allowed inside a function. */
 const requiredExternals: Plugin = {
   name: 'required-externals',
   setup(build) {

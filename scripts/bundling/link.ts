@@ -1,4 +1,5 @@
-// Distributes the chunks over the files of dist/. The first bundle that needs a chunk holds it, and the others read it from there when they start.
+// Assigns the chunks to the files of dist/. The first bundle that needs a chunk contains it, and the others read it from that file at run
+// time.
 import path from 'node:path';
 import { Script } from 'node:vm';
 import { chunkMarker, compileSharedChunks, type SharedChunks, sharedMarker } from '../../cli/src/process/shared-chunks';
@@ -30,7 +31,7 @@ export function link(bundles: readonly Bundle[], chunks: readonly Chunk[]): Read
   const holderOf = (id: string): string | undefined => [...held].find(([, ids]) => ids.has(id))?.[0];
   for (const { entry, outfile, browserEntry } of bundles)
     if (browserEntry) held.set(outfile, new Set([...neededBy(entry, 'static'), ...neededBy(browserEntry, 'all')]));
-  // The bundles for browsers come last here, so that an editor does not parse code that another file can hold.
+  // Assign to the browser-capable bundles last, so that the editor does not parse chunks that could live in another file.
   for (const { entry, outfile } of [...bundles].sort((a, b) => Number(held.has(a.outfile)) - Number(held.has(b.outfile))))
     held.set(outfile, new Set([...(held.get(outfile) ?? []), ...[...neededBy(entry, 'all')].filter((id) => !holderOf(id))]));
 
@@ -44,7 +45,7 @@ export function link(bundles: readonly Bundle[], chunks: readonly Chunk[]): Read
         else (shared[path.basename(holderOf(chunk.id) as string)] ??= []).push(chunk.id);
       }
       const source = sourceOf(idOf(entry), own, shared);
-      // This throws if an import or an export was not rewritten.
+      // Syntax check: throws if an import or export was not rewritten.
       new Script(source, { filename: outfile });
       return [outfile, source];
     }),

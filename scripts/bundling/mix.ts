@@ -14,14 +14,14 @@ export function writeMixPackage(root: string, folder: string): void {
   rmSync(folder, { recursive: true, force: true });
   for (const part of ['lib', 'priv', 'mix.exs', 'README.md']) copy(`mix/${part}`, part);
   for (const part of ['CHANGELOG.md', 'LICENSE']) copy(part, part);
-  // For a copy inside the user's repository.
+  // Keeps Netsplit from linting this package when it is vendored in the user's repository.
   writeFileSync(path.join(folder, '.netsplit.json'), '{ "exclude": ["**"] }\n');
-  // An archive has only ebin/ and priv/.
+  // The CLI goes into priv/, because a Mix archive contains only ebin/ and priv/.
   for (const part of [...files.filter((file: string) => file.startsWith('dist/')), 'docs', 'LICENSE']) copy(part, `priv/${part}`);
   writeFileSync(path.join(folder, 'priv/package.json'), `${JSON.stringify({ name, version, homepage, type: 'commonjs' })}\n`);
 }
 
-/** The oldest OTP, from `wanted` on, for which the compiler on the PATH writes modules. Each release of OTP drops an old one. */
+/** Returns the oldest OTP release, at least `wanted`, that the compiler on the PATH can target. Each new release drops an old target. */
 export function oldestTargetOtp(environment = process.env, wanted = 25): number {
   const accepts = 'element(1, compile:forms([{attribute, 1, module, a}], [list_to_atom("r" ++ integer_to_list(N)), return_errors])) == ok';
   const search = `Find = fun Next(N) -> case N > 99 orelse ${accepts} of true -> N; false -> Next(N + 1) end end, halt(Find(${wanted})).`;
@@ -30,7 +30,10 @@ export function oldestTargetOtp(environment = process.env, wanted = 25): number 
   return status !== null && status > wanted && status <= 99 ? status : wanted;
 }
 
-/** Compiles the package in `folder` into an archive. Returns why not if there is no working Elixir; throws if that fails to build it. */
+/**
+ * Builds a Mix archive from the package in `folder`. Returns a reason if it is skipped (on Windows, or without Elixir). Throws if the build
+ * fails.
+ */
 export function writeMixArchive(folder: string, file: string, environment = process.env): string | undefined {
   rmSync(file, { force: true });
   if (process.platform === 'win32') return '`mix netsplit` does not run on Windows. Install the npm package, as docs/install.md says';

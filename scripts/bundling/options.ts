@@ -1,4 +1,4 @@
-// How TypeScript becomes JavaScript, for the product, for tests and for scripts.
+// The esbuild options for the product, the tests and the scripts.
 
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
@@ -8,10 +8,10 @@ import { agentSources, decoders, embeddedText, gzippedWasm, prose, rulePages, wi
 
 const { version } = JSON.parse(readFileSync(path.join(root, 'package.json'), 'utf8'));
 
-/** Names that stand for texts in every bundle: what the server answers when it is asked for its version. */
+/** Constants substituted at build time in every bundle. */
 const define = { NETSPLIT_VERSION: JSON.stringify(version) };
 
-/** `module` first: some `main`s cannot be bundled. */
+/** `mainFields` prefers `module`, because some packages' `main` builds cannot be bundled. */
 const shared = {
   absWorkingDir: root,
   bundle: true,
@@ -32,7 +32,7 @@ export const commonjs = {
   banner: { js: 'const importMetaUrl = require("node:url").pathToFileURL(__filename).href;' },
 } satisfies BuildOptions;
 
-/** One file for a worker or a web page, which has no modules to load; the parser is never asked for its own address. */
+/** A single file for a worker or web page, which cannot load modules. `import.meta.url` is a dummy: the parser never needs it here. */
 export const browser = {
   ...shared,
   platform: 'browser',
@@ -43,28 +43,28 @@ export const browser = {
 } satisfies BuildOptions;
 
 /**
- * One file for Node and for a worker in a browser, so that the extension carries the parser, the rules and the design engine once. What needs Node
- * is loaded on the way that only Node takes; the libraries of VS Code have a part for each of the two.
+ * A bundle that runs both in Node and in a browser worker, so that the extension ships the parser, rules and design engine once. Node-only
+ * code is loaded lazily. VS Code's libraries have an entry point for each host.
  */
 export const everywhere = {
   ...commonjs,
   conditions: ['node', 'browser', 'module'],
   plugins: [...browser.plugins, withoutForms, withoutZod3, withoutBuffer],
-  // Its other build asks Node for what it does not need.
+  // Use the browser build of `yaml`: its Node build imports Node modules unnecessarily.
   alias: { yaml: path.join(root, 'node_modules/yaml/browser/index.js') },
   banner: {
     js: 'const importMetaUrl = typeof __filename === "string" ? require("node:url").pathToFileURL(__filename).href : "file:///";',
   },
 } satisfies BuildOptions;
 
-/** ECMAScript modules for Node, with maps to the TypeScript; libraries that are CommonJS may ask for `require`. */
+/** ES modules for Node, with source maps. The banner defines `require` for bundled CommonJS libraries. */
 export const modules = {
   ...shared,
   platform: 'node',
   format: 'esm',
   outExtension: { '.js': '.mjs' },
   sourcemap: 'linked',
-  // They find files of their own beside them.
+  // These packages load files relative to their own location, so they cannot be bundled.
   external: ['playwright-core', '@vscode/test-electron', '@vscode/vsce', 'esbuild', 'typescript'],
   banner: { js: 'import { createRequire as requireOf } from "node:module"; const require = requireOf(import.meta.url);' },
 } satisfies BuildOptions;

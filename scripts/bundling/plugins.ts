@@ -1,4 +1,4 @@
-// What the bundles get beside their source, and what is left out of their libraries.
+// esbuild plugins that embed assets and strip unused parts of libraries.
 import { readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { brotliCompressSync, gzipSync } from 'node:zlib';
@@ -15,14 +15,14 @@ const made = new Map<string, string>();
 /** Call this before a rebuild in the same process, so that changed files are read again. */
 export const clearPluginCache = (): void => made.clear();
 
-/** Caches the conversion of a file, which several bundles hold. */
+/** Caches a file's conversion, because several bundles embed the same file. */
 function once(file: string, make: () => string): string {
   const text = made.get(file) ?? make();
   made.set(file, text);
   return text;
 }
 
-/** A module that is made from Markdown, or the mistake in that as an error of the build. */
+/** Returns the generated module. An exception, such as for malformed Markdown, becomes a build error. */
 function moduleOf(make: () => string): OnLoadResult {
   try {
     return { contents: make(), resolveDir: root };
@@ -33,7 +33,10 @@ function moduleOf(make: () => string): OnLoadResult {
 
 const packed = (data: string | Buffer): string => gzipSync(data, { level: 9 }).toString('base64');
 
-/** Gzip in base64 → bytes. What browsers have too takes ten times as long. */
+/**
+ * Source code for `decode`, which turns base64-encoded gzip into bytes. The portable fallback for browsers is ten times slower than Node's
+ * zlib.
+ */
 export const decoders = {
   node: `import { gunzipSync } from 'node:zlib';
 const decode = (base64) => gunzipSync(Buffer.from(base64, 'base64'));`,
@@ -47,7 +50,7 @@ function decode(base64) {
 }`,
 };
 
-/** WebAssembly is embedded as gzip: its text form in a bundle would hardly compress. */
+/** Embeds WebAssembly gzipped, because it compresses poorly once it is encoded as text. */
 export const gzippedWasm = (decoder: string): Plugin => ({
   name: 'gzipped-wasm',
   setup(build) {
@@ -66,7 +69,7 @@ export const embeddedText: Plugin = {
   },
 };
 
-/** Elixir without its docs and comments. Lines keep their numbers, and other heredocs their text. */
+/** Strips docs and full-line comments from Elixir source. Preserves line numbers and other heredocs. */
 function withoutProse(source: string): string {
   const pieces = /^ *(?:@(?:module|type)?doc (?:"""[\s\S]*?"""|".*")|#(?: .*)?)$|("""[\s\S]*?""")/gm;
   return source.replace(pieces, (piece, heredoc?: string) => heredoc ?? piece.replace(/.+/g, ''));
@@ -97,7 +100,7 @@ export default JSON.parse(brotliDecompressSync(Buffer.from("${base64}", 'base64'
   },
 };
 
-/** The SDK of the Model Context Protocol has a validator of JSON schemas, for servers that ask the user to fill in a form. Netsplit's does not. */
+/** Stubs the MCP SDK's JSON Schema validator. Only servers that ask the user to fill in forms need it, and Netsplit's does not. */
 export const withoutForms: Plugin = {
   name: 'without-forms',
   setup(build) {
@@ -107,7 +110,7 @@ export const withoutForms: Plugin = {
   },
 };
 
-/** That SDK also takes schemas of Zod 3. Netsplit's are all of Zod 4. */
+/** Stubs the MCP SDK's support for Zod 3. Netsplit uses only Zod 4. */
 export const withoutZod3: Plugin = {
   name: 'without-zod-3',
   setup(build) {
@@ -128,11 +131,11 @@ export const withoutBuffer: Plugin = {
   },
 };
 
-/** The protocol's libraries `require` these ES modules, which `refuseLiveBindings` forbids. */
+/** Converts these ES modules to CommonJS. The LSP libraries `require` them, which `refuseLiveBindings` would otherwise reject. */
 export const protocolTypesAsCommonjs: Plugin = {
   name: 'protocol-types-as-commonjs',
   setup(build) {
-    // A path that a plugin returns loses the `"type": "module"` of its package.
+    // Resolving the path in a plugin makes esbuild ignore the package's `"type": "module"`.
     build.onResolve({ filter: /^vscode-languageserver-(?:types|textdocument)$/ }, async ({ path: name, kind, resolveDir, pluginData }) =>
       pluginData ? undefined : { path: (await build.resolve(name, { kind, resolveDir, pluginData: true })).path },
     );
@@ -142,7 +145,7 @@ export const protocolTypesAsCommonjs: Plugin = {
   },
 };
 
-/** `netsplit:rule-pages` has the pages of the rules. They stay packed until one is asked for, because most runs show none. */
+/** Provides the rule documentation as the module `netsplit:rule-pages`. It is decompressed on demand, because most runs do not need it. */
 export const rulePages = (decoder: string): Plugin => ({
   name: 'rule-pages',
   setup(build) {
@@ -168,7 +171,7 @@ function readRulePages(): Record<string, Page> {
   );
 }
 
-/** An imported Markdown file is its fields and sections, as plain data. With `?raw` it is its text. */
+/** Loads an imported Markdown file as its parsed fields and sections, or with `?raw` as text. */
 export const prose: Plugin = {
   name: 'prose',
   setup(build) {

@@ -42,7 +42,7 @@ async function build(): Promise<void> {
 
 const licenses = 'dist/licenses.txt';
 
-/** The licenses of the packages that these files come from, which ask to be told wherever their code goes. */
+/** Concatenates the licenses of the packages that these files come from. They must be distributed with the bundled code. */
 function licensesOf(files: readonly string[]): string {
   const folders = new Set(files.flatMap((file) => /^(?:.*\/)?node_modules\/(?:@[^/]+\/)?[^/]+/.exec(file)?.[0] ?? []));
   return [...folders, 'core/elixir/tree-sitter-elixir']

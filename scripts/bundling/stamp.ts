@@ -1,4 +1,4 @@
-// Whether dist/ was built from the files as they are now. `npm ci`, `npm start` and `npm test` each ask for a build.
+// Skips the build if dist/ is up to date. `npm ci`, `npm start` and `npm test` each request one.
 import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import path from 'node:path';

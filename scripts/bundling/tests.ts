@@ -18,7 +18,7 @@ export async function buildTests(files: string[]): Promise<void> {
   ]);
 }
 
-/** Bundles what the tests in VS Code are made of beside their test files: what runs within VS Code, and what starts it. */
+/** Bundles the harness of the end-to-end tests: the runners inside VS Code (desktop and web), and the launcher. */
 export async function buildEditorTests(): Promise<void> {
   await bundle({ ...commonjs, entryPoints: ['test/e2e/suite/run.ts'], outfile: 'out/test/e2e/suite.cjs', external: ['vscode', 'mocha'] });
   await bundle({ ...browser, format: 'cjs', entryPoints: ['test/e2e/web/run.ts'], outfile: 'out/test/e2e/web.js', external: ['vscode'] });

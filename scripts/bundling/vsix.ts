@@ -1,4 +1,4 @@
-// The extension as one file: only what it needs, in a folder of its own, so that nothing else can get in.
+// Packages the extension as a VSIX from a staging folder, so that only the listed files are shipped.
 import { cpSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { extensionPage } from '../../client/extension-page';
@@ -9,7 +9,7 @@ import { copyWithLf, readText } from './text-files';
 /** The bundles that the extension runs. */
 export const extensionBundles = ['dist/client.js', 'dist/lab.js', 'dist/server.js'];
 
-/** `server.js` shares its commands with `check.js` and `commands.js`. */
+/** Includes `check.js` and `commands.js`, because `server.js` loads shared chunks from them. */
 const builtParts = [...extensionBundles, 'dist/check.js', 'dist/commands.js', 'dist/shared-chunks.js', 'dist/licenses.txt'];
 
 /** Files and folders of the repository that are shipped. */
@@ -28,20 +28,21 @@ export const assets = [
 /** JSON that only VS Code reads, which is shipped without its white space. */
 const data = ['client/netsplit.schema.json', 'snippets/elixir.code-snippets'];
 
-/** What VS Code shows under Details. It loads images and follows links only over HTTP(S), so the repository's README would not work there. */
+/**
+ * The extension's Details page. VS Code loads images and follows links there only over HTTP(S), so the repository's README would not work.
+ */
 const page = 'client/extension-page.md';
 
-/** The most that the compressed extension may weigh, in bytes. */
 const budget = 3_000_000;
 
-/** Writes the extension, whose parts are built, to `file` and returns its size in bytes. Throws when it is above the budget. */
+/** Packages the already built extension as `file`, and returns its size in bytes. Throws if it exceeds `maxVsixBytes`. */
 export async function packageExtension(file: string): Promise<number> {
   const stage = path.join(root, 'out/vsix');
   rmSync(stage, { recursive: true, force: true });
   for (const part of builtParts) cpSync(path.join(root, part), path.join(stage, part));
   stageAssets(stage);
 
-  // It takes a second to load, and most runs of the tests package nothing.
+  // Import vsce lazily: it takes a second to load, and most test runs package nothing.
   const { createVSIX } = await import('@vscode/vsce');
   await createVSIX({ cwd: stage, packagePath: file, dependencies: false, allowMissingRepository: true });
   const { size } = statSync(file);
@@ -53,7 +54,7 @@ export async function packageExtension(file: string): Promise<number> {
 export function stageAssets(stage: string): void {
   for (const part of assets) copyWithLf(path.join(root, part), path.join(stage, part));
   for (const part of data) writeFileSync(path.join(stage, part), JSON.stringify(JSON.parse(readFileSync(path.join(root, part), 'utf8'))));
-  // VS Code cannot follow a link into the repository.
+  // Strip relative links, which VS Code cannot follow.
   const changes = path.join(stage, 'CHANGELOG.md');
   writeFileSync(changes, readFileSync(changes, 'utf8').replace(/\[([^\]]*)\]\((?!https?:)[^)]*\)/g, '$1'));
   rewordPages(path.join(stage, 'docs/rules'));
@@ -61,7 +62,7 @@ export function stageAssets(stage: string): void {
   writeFileSync(path.join(stage, 'package.json'), JSON.stringify(manifest()));
 }
 
-/** The pages of the rules are written for the command line. */
+/** Rewords the rule pages, which are written for the CLI, for the editor. */
 function rewordPages(folder: string): void {
   for (const name of readdirSync(folder)) {
     const file = path.join(folder, name);
@@ -75,7 +76,7 @@ function rewordPages(folder: string): void {
   }
 }
 
-/** Without what is only for development and for npm. */
+/** Returns package.json without the fields that only development and npm need. */
 function manifest(): object {
   const { devDependencies, scripts, bin, files, ...rest } = JSON.parse(readFileSync(path.join(root, 'package.json'), 'utf8'));
   return { ...rest, files: [...assets, ...builtParts, 'README.md'] };

@@ -36,7 +36,7 @@ const pages = new Map<string, string>([
   ['docs/design-reference.md', designPage(snippets)],
 ]);
 
-/** Content by path. */
+/** The expected content of each generated file, by path. */
 const files = new Map<string, string>([
   ...lists(),
   ...promptFiles().map(([name, text]) => [`client/prompts/${name}`, text] as const),
@@ -66,7 +66,7 @@ function read(file: string): string | undefined {
   return existsSync(absolute) ? readFileSync(absolute, 'utf8') : undefined;
 }
 
-/** The page with its generated parts made again. */
+/** Returns a rule's page with its generated sections refreshed. */
 function pageText(rule: Rule): string {
   if (read(`docs/rules/${rule.id}.md`) !== undefined) return explain(rule, { ...pageOf(rule), proof: proofOf(rule) }, pageMarker);
   console.error(`Write docs/rules/${rule.id}.md: see docs/contributing/README.md.`);

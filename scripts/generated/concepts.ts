@@ -1,4 +1,7 @@
-/** The manual's sections on what the wizard's tabs teach, and a saved decision only mentions. */
+/**
+ * Generates the manual's sections on consistency levels, algorithms and cluster tools. The wizard explains these, but a saved decision only
+ * names them.
+ */
 import { bullets, joinLines } from '../../core/text/markdown';
 import { capital } from '../../core/text/words';
 import { decide } from '../../design/decide/decide';

@@ -7,7 +7,7 @@ export type Row = Readonly<Record<string, string | undefined>>;
 
 export const corpusFolder = path.join(root, 'test/corpus');
 
-/** The lines of a table as objects, with the names of its first line as keys. */
+/** Reads a TSV file into objects keyed by its header row. */
 export function table(name: string, folder = corpusFolder): readonly Row[] {
   const [head = '', ...lines] = readFileSync(path.join(folder, name), 'utf8')
     .replace(/^\uFEFF|\r?\n$/g, '')
@@ -17,5 +17,5 @@ export function table(name: string, folder = corpusFolder): readonly Row[] {
 }
 
 export const verdicts = ['right', 'minor', 'wrong'];
-/** Of two labels the stricter one holds. */
+/** Returns the less favourable of a row's two labels. */
 export const strictest = ({ first = '', second = '' }: Row) => verdicts[Math.max(verdicts.indexOf(first), verdicts.indexOf(second))];

@@ -1,4 +1,4 @@
-/** The topics `race-file` and `drill-file` of `explain`: the manual's sections on these files, made to stand alone. */
+/** Generates the text of `netsplit explain race-file` and `drill-file` from sections of the manual. */
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { ownFlags as drillFlags } from '../../cli/src/drill/options';
@@ -41,7 +41,7 @@ function example(page: string, heading: string): string {
   return block[0];
 }
 
-/** Where a table row only refers to flags, puts in their help. */
+/** Expands table rows that only refer to flags ("As `--nodes`") with those flags' help text. */
 function withMeanings(text: string, flags: Flags): string {
   const helpOf = (keyword: string) => {
     const flag = flags[keyword.replaceAll('_', '-')];

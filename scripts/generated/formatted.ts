@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process';
 import path from 'node:path';
 import { root } from '../root';
 
-/** A file as the formatter of the repository writes it. */
+/** Formats `text` with Biome, as if it were the content of `file`. */
 export function formatted(file: string, text: string): string {
   const biome = path.join(root, 'node_modules/@biomejs/biome/bin/biome');
   const { status, stdout, stderr } = spawnSync(process.execPath, [biome, 'format', `--stdin-file-path=${file}`], {

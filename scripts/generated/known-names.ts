@@ -1,4 +1,7 @@
-/** cli/src/options/known-names.json: what `check` knows of the other commands, whose code is not in its bundle. */
+/**
+ * Generates cli/src/options/known-names.json: the doctor's cause ids and each command's flags. `check` needs them, but does not bundle the
+ * other commands.
+ */
 import { commands } from '../../cli/src/commands/index';
 import { hypotheses } from '../../doctor/causes';
 

@@ -1,4 +1,5 @@
-// The files that list the files of a folder. They load nothing of what they list, so they can be written while that does not build.
+// Generates the index files of core/rules and core/libraries. It does not import the listed modules, so it works even when they do not
+// compile.
 import { readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { root } from '../root';
@@ -6,14 +7,14 @@ import { formatted } from './formatted';
 
 const variable = (name: string): string => name.replace(/-(.)/g, (_, letter: string) => letter.toUpperCase());
 
-/** Content by path. */
+/** Returns the content of each index file, by path. */
 export const lists = (): ReadonlyMap<string, string> =>
   new Map([
     ['core/libraries/index.ts', libraryIndex()],
     ['core/rules/list.ts', ruleList()],
   ]);
 
-/** Each file that stands directly in the folder of a family is a rule. */
+/** Re-exports each `core/rules/FAMILY/ID.ts` as a rule. Files in deeper folders are not rules. */
 function ruleList(): string {
   const files = readdirSync(path.join(root, 'core/rules'), { recursive: true, encoding: 'utf8' });
   const lines = files.flatMap((file) => {

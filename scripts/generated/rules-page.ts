@@ -1,4 +1,4 @@
-// docs/rules/README.md
+// Generates docs/rules/README.md, the index of rules.
 import { editsOf } from '../../core/lint/explain';
 import { labRules } from '../../core/lint/lab-rules';
 import { retiredRules } from '../../core/lint/retired';

@@ -1,4 +1,4 @@
-// The rules in the setting `netsplit.rules` and in the schema of `.netsplit.json`.
+// Generates the list of rules in the `netsplit.rules` setting, and the JSON schema of `.netsplit.json`.
 import { applyEdits, modify } from 'jsonc-parser';
 import { baselinePath, levels, profiles } from '../../core/lint/configuration';
 import { labRules } from '../../core/lint/lab-rules';

@@ -3,12 +3,12 @@ import { blocksOf } from '../../core/text/markdown-blocks';
 
 const width = 120;
 
-/** A code span or a link is not broken, so that a search finds it. */
+/** Matches a word. Code spans and links count as one word, so that wrapping does not hide them from a text search. */
 const word = /(?:(`+).+?(?<!`)\1(?!`)|\[[^[\]]*\]\(|[^ ])+/g;
 const itemMarker = /^ *(?:[-*+]|\d+\.) +/;
-/** At the start of a line, such a word would begin another block. */
+/** Matches a word that would start a new Markdown block if it began a line. */
 const blockMarker = /^(?:[-+*=_#]+$|\d+[.)]$|[>|]|<(?!http)|```|~~~)/;
-/** A hard line break, or a list item with more than one paragraph of text. */
+/** Matches layout that rewrapping would destroy: a hard line break, a blank line, or a nested quote, table or code block. */
 const fixedLayout = /(?: {2}|\\)\n|\n *(?:\n|[>|]|```|~~~)/;
 
 export function wrapped(page: string): string {

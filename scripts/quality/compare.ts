@@ -7,7 +7,7 @@ export interface Comparison {
   /** Each of these fails the run. */
   readonly regressions: readonly string[];
   readonly newWarnings: readonly string[];
-  /** Where the run disagrees with a label or misses a planted bug, whatever the score says. */
+  /** Entries that contradict a label or miss a planted bug, even if score.tsv already accepts that. */
   readonly disagreements: readonly string[];
   readonly summary: readonly string[];
 }

@@ -12,7 +12,10 @@ import { planted } from './plant';
 import { type Entry, isErrorOrWarning, keyOf, type Label, type Repository } from './tables';
 
 interface Found extends Entry {
-  /** The keys under which a label may know the finding: its folded places and duplicates, the other end of a wrapper, its former rule. */
+  /**
+   * All keys by which a label may refer to this finding: its merged locations and duplicates, the other end of a wrapper, and its former
+   * rule id.
+   */
   readonly keys: readonly string[];
 }
 
@@ -49,7 +52,7 @@ function entryOf(label: Label, found: readonly Found[]): Entry {
 /** The findings of a project in the checkout, the most severe first. */
 async function findingsIn(checkout: string, repository: string, project = '', plant?: Row): Promise<readonly Found[]> {
   const cwd = path.join(checkout, project);
-  // A released file would be read from the disk again, without its planted bug.
+  // Disable `release`: a released file would be reread from disk, without its planted bug.
   const disk = { ...createDisk(), release: () => {} };
   if (plant) {
     const file = slashed(path.join(checkout, plant.path ?? ''));

@@ -3,7 +3,10 @@ import { createHash } from 'node:crypto';
 import { lineStarts } from '../../core/text/positions';
 import type { Row } from '../generated/corpus';
 
-/** Removed line breaks are put back, so that other findings stay on their lines. Throws if the text is not the expected one. */
+/**
+ * Returns the text with the bug planted. Keeps the line count, so that other findings do not move. Throws if the text's hash is not the
+ * expected one.
+ */
 export function planted(text: string, { id, path, sha256, edits = '' }: Row): string {
   const hash = createHash('sha256').update(text).digest('hex').slice(0, 16);
   if (hash !== sha256) throw new Error(`${id}: ${path} has the hash ${hash}, not ${sha256}. Check out the listed commit.`);

@@ -42,7 +42,7 @@ function labelOf(row: Row, name: string): Label {
   return { repository, place: `${row.path}:${row.line}`, rule, severity, verdict, table: name };
 }
 
-/** Every repository whose commit a table gives. A finding with several labels has the latest. */
+/** Returns every repository for which a table lists a commit. If a finding has several labels, the last one wins. */
 export function readRepositories(folder: string): readonly Repository[] {
   const all = labelTables.flatMap((name) => rowsOf(folder, name).map((row) => labelOf(row, name)));
   const labels = [...new Map(all.map((label) => [keyOf(label), label])).values()];

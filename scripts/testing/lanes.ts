@@ -1,4 +1,4 @@
-// Which files of the slow suites run side by side.
+// Schedules the test files of the slow suites to run in parallel.
 import { availableParallelism, cpus } from 'node:os';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Suite } from './suites';
@@ -9,7 +9,10 @@ interface OfSuite {
 
 const isShort = ({ suite }: OfSuite): boolean => suite.minutes === undefined;
 
-/** Each suite is spread over the run, so that files that wait meet files that compute. Long files start early enough not to run alone at the end. */
+/**
+ * Interleaves the suites, so that I/O-bound files overlap with CPU-bound ones. Long files start earlier, so that none runs alone at the
+ * end.
+ */
 function inOrder<File extends OfSuite>(files: readonly File[]): File[] {
   const startOf = (file: File): number => {
     const own = files.filter(({ suite }) => suite === file.suite);
@@ -25,7 +28,10 @@ export function measureIdling(): () => number {
   return () => (idleMs() - idle) / (performance.now() - start);
 }
 
-/** The files wait for nodes and browsers part of the time, so one more runs than there are cores. If half a core still idles, a short file joins them. */
+/**
+ * Runs one more file at a time than there are cores, because tests often wait for nodes and browsers. An extra lane takes short files while
+ * at least half a core is idle.
+ */
 export async function runInLanes<File extends OfSuite>(files: readonly File[], run: (file: File) => Promise<void>): Promise<void> {
   const waiting = inOrder(files);
   const cores = availableParallelism();
@@ -33,7 +39,7 @@ export async function runInLanes<File extends OfSuite>(files: readonly File[], r
     for (let next = waiting.shift(); next; next = waiting.shift()) await run(next);
   };
   const spareLane = async (): Promise<void> => {
-    // In a container, the idle cores may not be ours.
+    // Skip the extra lane if we cannot use all cores: in a container, the idle ones may not be ours.
     while (cores === cpus().length && waiting.some(isShort)) {
       const idling = measureIdling();
       await delay(2000);

@@ -12,16 +12,16 @@ export interface Run {
   /** Options of Node and flags of V8. */
   readonly options: readonly string[];
   readonly env: NodeJS.ProcessEnv;
-  /** What waits for an event that never comes is named after so long. */
+  /** The test timeout, after which a hanging test is reported. */
   readonly minutes: number;
   readonly downloads: boolean;
-  /** The output is returned and not shown, so that runs side by side do not mix theirs. */
+  /** Captures the output instead of printing it, so that parallel runs do not interleave. */
   readonly isHeldBack: boolean;
 }
 
 export interface Outcome {
   readonly hasPassed: boolean;
-  /** What the end of the summary counts: `tests`, `pass`, `fail`, … */
+  /** The counters of the test summary: `tests`, `pass`, `fail`, … */
   readonly totals: ReadonlyMap<string, number>;
   readonly output: string;
 }
@@ -32,7 +32,8 @@ export async function nodeTest({ files, options, env, minutes, downloads, isHeld
   const reporters = ['spec', 'stdout', './out/test/totals-reporter.mjs', totals].map(
     (value, index) => `--test-reporter${index % 2 === 0 ? '' : '-destination'}=${value}`,
   );
-  // V8's helper threads can keep a process from ending that has passed all its tests: https://github.com/nodejs/node/issues/54918.
+  // `--single-threaded`, because V8's helper threads can keep a process alive after its tests have passed:
+  // https://github.com/nodejs/node/issues/54918.
   const args = [
     '--enable-source-maps',
     '--single-threaded',
@@ -43,7 +44,8 @@ export async function nodeTest({ files, options, env, minutes, downloads, isHeld
     ...files,
   ];
   const all = { ...process.env, ...env };
-  // With this variable, which proxies need, each process of Node parses all certificates at its start: twice the time of the start itself.
+  // Only downloads through a proxy need this variable. It makes each Node process parse all certificates, which takes twice as long as
+  // startup itself.
   if (!downloads) delete all.NODE_EXTRA_CA_CERTS;
   const child = spawn(process.execPath, args, { cwd: root, env: all, stdio: isHeldBack ? ['ignore', 'pipe', 'pipe'] : 'inherit' });
   const chunks: Buffer[] = [];
@@ -61,7 +63,9 @@ export async function nodeTest({ files, options, env, minutes, downloads, isHeld
   }
 }
 
-/** As in cli/src/process/v8-flags.ts, but more so: most test code ends before optimising it is worth the price. */
+/**
+ * Delays V8's optimising compilers even more than cli/src/process/v8-flags.ts does: most test code finishes before optimisation pays off.
+ */
 export function v8Flags(more: readonly string[] = ['--no-turbo-inlining']): readonly string[] {
   const node = Number.parseInt(process.versions.node, 10);
   const optimiseLate = node < 21 ? '--interrupt-budget=1000000' : '--invocation-count-for-turbofan=30000';

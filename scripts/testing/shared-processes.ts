@@ -1,11 +1,11 @@
-// Many test files in a few processes. What runs in them is test/support/shared-process.ts.
+// Runs many test files in a few processes, each of which executes test/support/shared-process.ts.
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { bundle } from '../bundling/bundle';
 import { modules } from '../bundling/options';
 
-/** For V8 in a process that runs for minutes: optimised WebAssembly, some inlining, and fewer collections of garbage. */
+/** V8 flags for a process that runs for minutes: optimised WebAssembly, some inlining, and less frequent garbage collection. */
 export const flagsForLongRuns = [
   '--no-liftoff',
   '--max-inlined-bytecode-size-cumulative=200',
@@ -16,7 +16,7 @@ export const flagsForLongRuns = [
 ];
 
 export interface SharedProcesses {
-  /** What `node --test` runs in place of the test files: one file for each process. */
+  /** The files to pass to `node --test` instead of the test files, one per process. */
   readonly files: readonly string[];
   readonly env: Readonly<Record<string, string>>;
   /** Cleans up, and returns the test files that did not run to their end, for example because their process exited. */

@@ -9,13 +9,13 @@ import { root } from '../root';
 
 export interface Suite {
   readonly name: string;
-  /** What it drives: the bundles in dist/, or the packaged extension too. */
+  /** The build that the suite needs: the bundles in dist/, or also the packaged extension. */
   readonly needs?: 'product' | 'extension';
-  /** Why it cannot run on this machine, if it cannot. `npm test` runs only the suites without this function. */
+  /** Returns why the suite cannot run on this machine, or undefined if it can. `npm test` runs only suites without this function. */
   readonly missing?: () => string | undefined;
-  /** It needs the network. */
+  /** Whether the suite needs the network. */
   readonly downloads?: boolean;
-  /** The timeout of a file, where it is not ten minutes. */
+  /** The timeout per file. Defaults to 10. */
   readonly minutes?: number;
 }
 
@@ -55,10 +55,10 @@ export const longFiles: readonly string[] = [
   'test/cli/memory-limit.test.ts',
 ];
 
-/** Its first run compiles Ash. */
+/** The timeout is long because the first run compiles Ash. */
 export const hexSuite: Suite = { name: 'hex', needs: 'product', missing: hexMissing, downloads: true, minutes: 60 };
 
-/** Relative to the repository, with `/`. */
+/** Returns the suite's test files, relative to the repository and with forward slashes. */
 export function filesOf({ name }: Suite): string[] {
   const files = readdirSync(path.join(root, 'test', name), { recursive: true, encoding: 'utf8' }).filter((file) =>
     file.endsWith('.test.ts'),

@@ -1,7 +1,4 @@
-/**
- * The server: a process in Node, and in a browser a worker. Both are one file, most of which they share; what only one of them can load is loaded
- * where it runs.
- */
+/** The server's entry point: a process under Node, a worker in a browser. Both use one bundle, so host-specific code is imported lazily. */
 declare const process: { readonly versions?: { readonly node?: string } } | undefined;
 
 if (typeof process === 'object' && process.versions?.node) void import('./main.node');

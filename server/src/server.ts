@@ -1,4 +1,4 @@
-/** The language server: what it offers, and what happens on each message. */
+/** The language server: its capabilities and message handlers. */
 import {
   type CancellationToken,
   CodeActionKind,
@@ -64,10 +64,10 @@ import { askedSettings, givenSettings, parseSettings } from './protocol/settings
 import { afterShutdown } from './protocol/shutdown';
 import { placeOf, uriOf } from './protocol/uris';
 
-/** The version of the manifest, which the bundler puts in. */
+/** The version from package.json, substituted by the bundler. */
 declare const NETSPLIT_VERSION: string;
 
-/** What the server has where it runs. */
+/** The resources that the host, Node or a browser, provides to the server. */
 export interface Place {
   /** Absent in a browser. */
   readonly disk?: FileSystem;
@@ -75,7 +75,7 @@ export interface Place {
   readonly pages?: string;
 }
 
-/** Files that findings depend on beside the open documents. */
+/** Globs of the files that can affect findings even when they are not open. */
 const watched = [
   `**/${configurationName}`,
   '**/*.{ex,exs,livemd}',
@@ -91,11 +91,11 @@ const watched = [
   '**/{.env*,Procfile}',
 ];
 
-/** Answers one client over `connection` until it says `exit`. */
+/** Serves one client over `connection` until it sends `exit`. */
 export function startServer(connection: Connection, place: Place): void {
   const extractor = createExtractor();
   let session: Session | undefined;
-  // The handler of methods that have none.
+  // The fallback for requests without a handler.
   connection.onRequest((method) =>
     session
       ? new ResponseError(ErrorCodes.MethodNotFound, `Netsplit does not support ${method}.`)
@@ -112,7 +112,7 @@ export function startServer(connection: Connection, place: Place): void {
 
 interface Session {
   readonly result: InitializeResult;
-  /** Asks the client for what it may be asked only now. */
+  /** Handles the `initialized` notification, before which the server may not register capabilities or send requests. */
   initialized(): Promise<void>;
 }
 
@@ -152,18 +152,21 @@ function startSession(connection: Connection, place: Place, params: InitializePa
   const offer = createPullOffer(connection, async () => (await workspaceFiles.scope()) !== 'off');
   const offerPull = async () => (support.dynamicPull ? offer() : undefined);
 
-  /** Takes note of a file's new text, on disk or in the editor; returns whether findings of other files may depend on it. */
+  /** Invalidates the caches for a file that changed on disk or in the editor. Returns whether other diagnostics may need a refresh. */
   function fileChanged(uri: string): boolean {
     const file = placeOf(URI.parse(uri));
     const folder = innermost(folders, file);
     if (folder !== undefined && isFetchedOrBuilt(pathWithin(folder, file) ?? '')) return false;
     const affected = configurations.affectedBy(file);
     for (const each of affected) guard(connection, `Reading ${each}`, configurations.reload(each));
-    // An Elixir file that no project is known to hold may be one of the workspace's.
+    // An Elixir file outside all loaded projects can still be part of the workspace diagnostics.
     return affected.length > 0 || projects.changed(file) || isElixirFile(file) || isNotebook(file);
   }
 
-  /** After Don't Save the stored text holds again. Versions cannot tell: an editor may open a document with a restored, unsaved text. */
+  /**
+   * Relints if a document was closed without saving. Compares texts, not versions, because an editor may open a document with restored
+   * unsaved changes.
+   */
   async function refreshIfDiscarded(closed: TextDocument): Promise<void> {
     if ((await textOf(files, placeOf(URI.parse(closed.uri)))) !== closed.getText()) diagnostics.refresh();
   }
@@ -231,7 +234,7 @@ function startSession(connection: Connection, place: Place, params: InitializePa
     const [summary] = await Promise.all([diagnostics.workspace.next(token), offerPull()]);
     return summary;
   });
-  // A failure is told: an empty answer would read as if nothing was found.
+  // Let errors reach the client here: an empty result would look as if nothing was found.
   connection.onRequest(evidence, (request: EvidenceParams, token: CancellationToken) =>
     evidenceOf(request, () => token.isCancellationRequested),
   );
@@ -240,7 +243,7 @@ function startSession(connection: Connection, place: Place, params: InitializePa
   );
   connection.onShutdown(() => diagnostics.stop());
 
-  /** Reads those of the folders themselves: what is wrong there is shown before any file is opened. */
+  /** Loads the `.netsplit.json` at the root of each folder, so that its errors show before any file is opened. */
   async function readConfigurations(of: readonly string[]): Promise<void> {
     for (const folder of of) await configurations.reload(placeIn(folder, configurationName));
   }
@@ -294,7 +297,10 @@ function foldersOf({ workspaceFolders, rootUri }: InitializeParams): readonly st
   return placesOf(workspaceFolders ?? (rootUri ? [{ uri: rootUri }] : []));
 }
 
-/** The answer, unless the client no longer waits for it. A failure is logged: as an error it would pop up with every key that is pressed. */
+/**
+ * Awaits a handler's result, or returns an error if the request was cancelled. On failure, logs it and returns `otherwise`: an error
+ * response would pop up on every keystroke.
+ */
 async function answer<Result, Data>(
   connection: Connection,
   method: string,

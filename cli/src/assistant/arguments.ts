@@ -1,4 +1,7 @@
-/** The arguments of each tool, and the flags that they stand for. Schemas, command lines and the wording of answers all read this table. */
+/**
+ * The arguments of each MCP tool and the corresponding CLI flags. Input schemas, command lines and the rewording of answers all derive from
+ * this table.
+ */
 import * as z from 'zod/v4';
 import { drillScenarios, scenarioNames } from '../../../core/lint/drill-scenarios';
 import { kindQuestion } from '../../../design/decide/decide';
@@ -140,7 +143,7 @@ export type ToolName = keyof typeof schemas;
 export type LabTool = 'race' | 'drill' | 'verify';
 export type Request<Tool extends ToolName> = z.output<(typeof schemas)[Tool]>;
 
-/** The flags that are not their argument's name in kebab case. */
+/** Maps an argument to its flag, where the flag is not simply the argument's name in kebab case. */
 const renamed: Readonly<Record<string, string>> = {
   calls: 'call',
   scenarios: 'scenario',
@@ -153,7 +156,7 @@ const renamed: Readonly<Record<string, string>> = {
 
 export const flagOf = (argument: string): string => renamed[argument] ?? argument.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`);
 
-/** The value of a boolean argument that its flag stands for. */
+/** Returns the value of a boolean argument for which its flag is passed. Only `tests` is inverted: false gives `--no-tests`. */
 export const valueOfSwitch = (argument: string): boolean => argument !== 'tests';
 
 const commaSeparated = ['split', 'accept'];

@@ -1,4 +1,4 @@
-/** What the tool `doctor` answers. */
+/** Implements the MCP tool `doctor`. */
 
 import path from 'node:path';
 import type { Diagnosis } from '../../../doctor/diagnosis';
@@ -14,7 +14,7 @@ import { oneLine, plain, printableLines } from '../terminal/text';
 import { openProject } from './project';
 import { inToolWords } from './wording';
 
-/** Causes, and pieces of evidence for each, in one answer. */
+/** The maximum number of causes shown in detail, and of evidence lines per cause. */
 const most = 3;
 
 export async function diagnose(cwd: string, text?: string, file?: string, probe = false): Promise<string> {

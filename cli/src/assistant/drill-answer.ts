@@ -1,4 +1,4 @@
-/** What the tool `drill` answers, from the JSON of `netsplit drill`. */
+/** Formats the JSON of `netsplit drill` as the answer of the MCP tool `drill`. */
 import { shortened } from '../../../core/text/words';
 import type { DrillFailure, DrillResult, DrillStep } from '../../../lab/drill/result';
 import type { Place } from '../../../lab/history/place';
@@ -26,7 +26,7 @@ export function drillAnswer(report: JsonDrills, notes: string): string {
     const remarks = scenarios.flatMap(({ scenario, status, reason, notes: own }) =>
       status === 'failed' ? [] : [...(reason && !notes.includes(reason) ? [reason] : []), ...own].map((note) => `${scenario}: ${note}`),
     );
-    // A failure has the answers among its steps.
+    // After a failure, omit the results of the scripted calls: the failure's steps already include them.
     const returned = (scenarios.some(({ status }) => status === 'failed') ? [] : answers).map(({ line, node, text, outcome, answer }) =>
       oneLine(`line ${line}, on ${node}: ${shortened(text, 80)} ${outcome} ${shortened(answer, 120)}`),
     );

@@ -1,4 +1,4 @@
-/** What the answers of the tools `race` and `drill` have in common. */
+/** Formatting shared by the answers of the MCP tools `race`, `drill` and `verify`. */
 
 import { counted } from '../../../core/text/words';
 import type { Place } from '../../../lab/history/place';
@@ -8,13 +8,13 @@ import { oneLine } from '../terminal/text';
 export interface JsonLab<Finding> {
   readonly findings: readonly (Finding & { readonly rule: string; readonly severity: string })[];
   readonly summary: { readonly suppressed: number; readonly scenarios?: Readonly<Record<string, number>> };
-  /** Of a run without scenarios. */
+  /** Replaces the summary line for a run that has no scenarios. */
   readonly verdict?: string;
 }
 
 export const most = { findings: 15, withSteps: 3, steps: 16, lines: 8 };
 
-/** Errors come first. `notes` is what the command wrote to stderr: why it could not tell. */
+/** Formats the findings, errors first, and a summary. `notes` is the command's stderr, which explains an inconclusive run. */
 export function findingsAndSummary<Finding>(
   { findings, summary, verdict }: JsonLab<Finding>,
   notes: string,

@@ -1,4 +1,4 @@
-/** What the tools `race`, `drill` and `verify` share: runs the command in a process of its own, and reads its events. */
+/** Runs the CLI command behind the MCP tools `race`, `drill` and `verify` in a child process, and reads its events. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { statSync } from 'node:fs';
@@ -11,7 +11,7 @@ import { flagsOf, type LabTool, type Request } from './arguments';
 import { openProject } from './project';
 import { inToolWords, withToolWording } from './wording';
 
-/** A call of a tool. An abort stops the nodes. */
+/** The context of one tool call. Aborting `signal` stops the nodes. */
 export interface Call {
   readonly cwd: string;
   readonly signal: AbortSignal;
@@ -35,7 +35,10 @@ type Event =
 /** Clients time out without progress, and compiling or recording can be silent for minutes. */
 const heartbeatMs = 10_000;
 
-/** Throws a Failure if the run could not tell. `answerOf` gets the command's JSON and what it wrote to stderr. */
+/**
+ * Runs the command and returns the tool's answer, which `answerOf` builds from the JSON report and stderr. Throws a Failure if the run had
+ * an error or was inconclusive.
+ */
 export async function runLab<Json>(
   tool: LabTool,
   request: Request<LabTool>,
@@ -52,7 +55,8 @@ export async function runLab<Json>(
   for (const file of [...files, ...(request.copy ?? [])]) mustHold(path.resolve(directory, file.replace(/:\d{1,9}$/, '')));
   signal.throwIfAborted();
 
-  // This bundle has the command too; the extension ships no other. It stops when the IPC channel closes, so also if this process is killed.
+  // Spawn this same bundle: it includes the command, and the extension ships no separate CLI. The child stops when the IPC channel closes,
+  // even if this process is killed.
   const child = spawn(process.execPath, [__filename, ...args], {
     cwd: directory,
     stdio: ['ignore', 'pipe', 'pipe', 'ipc'],

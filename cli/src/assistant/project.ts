@@ -1,4 +1,4 @@
-/** The project as an assistant may see it: the files of its repository as they are now, and nothing else. */
+/** Opens a workspace for the MCP tools that can read only files inside the project's repository. */
 import { existsSync, realpathSync } from 'node:fs';
 import path from 'node:path';
 import type { Unreadable } from '../../../core/workspace/files';
@@ -21,7 +21,7 @@ export async function openProject(cwd: string, past?: Past): Promise<Project> {
     try {
       return isWithin(root, realpathSync.native(file));
     } catch {
-      // It does not exist: then it is its name that counts.
+      // A missing file has no real path, so check the path as given.
       return isWithin(root, file);
     }
   };

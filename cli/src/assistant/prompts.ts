@@ -11,7 +11,7 @@ export function registerPrompts(server: McpServer): void {
     const { title, description, argument } = task;
     const argsSchema = { [argument.name]: z.string().optional().describe(argument.description) };
     server.registerPrompt(name, { title, description, argsSchema }, (values) => {
-      // Users paste logs into the argument.
+      // The value is quoted because users paste logs into it.
       const value = values[argument.name]?.trim();
       const text = promptOf(task, value && `The ${argument.name}:\n\n${quoted(value)}`);
       return { description, messages: [{ role: 'user', content: { type: 'text', text } }] };

@@ -1,4 +1,4 @@
-/** What the tool `race` answers, from the JSON of `netsplit race`. */
+/** Formats the JSON of `netsplit race` as the answer of the MCP tool `race`. */
 
 import { callName, idleRetry } from '../../../core/text/race-calls';
 import type { Place } from '../../../lab/history/place';
@@ -57,7 +57,7 @@ export function raceAnswer(report: JsonRace, notes: string): string {
   const passes = (report.scenarios ?? []).flatMap(({ name, status, returned }) =>
     status === 'passed' && returned ? oneLine(`Passed: ${name}. One after the other, a returned ${returned.a} and b ${returned.b}.`) : [],
   );
-  // The whole list follows.
+  // Drop the "Left out" lines: the complete list is appended below.
   const coverage = report.coverage.filter((line) => !line.startsWith('Left out ('));
   return printableLines(
     [

@@ -1,4 +1,4 @@
-/** The server of `netsplit mcp`: what an assistant may ask, over the Model Context Protocol. */
+/** The Model Context Protocol server that `netsplit mcp` runs, and its read-only tools. */
 import path from 'node:path';
 import { McpServer } from '@modelcontextprotocol/sdk/server/mcp.js';
 import { StdioServerTransport } from '@modelcontextprotocol/sdk/server/stdio.js';

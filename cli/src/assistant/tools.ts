@@ -1,4 +1,4 @@
-/** What each tool of an assistant answers, in as few words as will do. */
+/** Implements the MCP tools `check`, `explain_rule`, `review_cluster` and `decide`. Their answers are kept short. */
 
 import { placesOf } from '../../../core/lint/causes';
 import { explainBriefly } from '../../../core/lint/explain';
@@ -39,10 +39,9 @@ import { oneLine, printableLines } from '../terminal/text';
 import { openProject } from './project';
 import { inToolWords } from './wording';
 
-/** Findings in one answer. */
 const most = 15;
 
-/** Findings whose suggestions fit into one answer. Those of a single file are always shown. */
+/** With more findings than this, the answer omits their edits, unless all are in one file. */
 const mostWithEdits = 5;
 
 export async function check(cwd: string, paths: readonly string[] = ['.'], since?: string, noBaseline = false): Promise<string> {
@@ -106,14 +105,17 @@ export async function reviewCluster(cwd: string, path = '.', evidence = false): 
   return printableLines(inToolWords(evidence ? reviewMarkdown(document, true) : answersMarkdown(document), 'review_cluster'));
 }
 
-/** The decision in one screen and what to ask next, or the whole evaluation. What the project's files answer need not be said. */
+/**
+ * Returns a short recommendation and the next question, or with `full` the whole evaluation. Answers that follow from the project's files
+ * are filled in.
+ */
 export async function decide(cwd: string, situation: Situation, full = false): Promise<string> {
   const project = await mixProjectAt(cwd);
   const known = { ...(await projectSituation(cwd)), ...situationOf(project) };
   return decisionText(reportOf(decisionFor(checked(situation), known), project), full);
 }
 
-/** A decision of the knowledge base as it was saved, with `changes` to its answers. It keeps its own kind. */
+/** Reopens a saved decision (`FILE.md#ID`) and applies `changes` to its answers. `changes` cannot override the saved `kind`. */
 export async function reopenDecision(cwd: string, address: string, changes: Situation, full = false): Promise<string> {
   const file = savedAddress.exec(address)?.[1];
   if (file === undefined) throw new Failure('`saved`: expected a Markdown file and an id, such as project-learnings.md#decision/stock.');
@@ -169,7 +171,7 @@ async function projectSituation(cwd: string): Promise<Situation> {
   return situationOf({ dependencies: dependencies.keys(), ...(clusterSize && { nodes: clusterSize.size }) });
 }
 
-/** `What do you already run? runs: postgres, redis`. */
+/** Formats a question with its id and choices: "What do you already run? (`runs`: postgres, redis)". */
 function asked({ id, text, choices }: Question): string {
   return `${text} (\`${id}\`${choices ? `: ${choices.map((choice) => choice.id).join(', ')}` : ''})`;
 }

@@ -1,4 +1,4 @@
-/** What the tool `drill` answers with `fromTests`, from the JSON of `netsplit drill --from-tests`. */
+/** Formats the JSON of `netsplit drill --from-tests` as the answer of the MCP tool `drill` with `fromTests`. */
 
 import type { Place } from '../../../lab/history/place';
 import type { ShownStep, StoreFailure } from '../../../lab/two-nodes/result';

@@ -1,4 +1,4 @@
-/** What the tool `verify` answers, from the JSON of `netsplit verify`. */
+/** Formats the JSON of `netsplit verify` as the answer of the MCP tool `verify`. */
 import type { Place } from '../../../lab/history/place';
 import type { Check, Reason, Verdict } from '../../../lab/verify/result';
 import { amountsOf, describeAmounts } from '../lab/text';

@@ -1,13 +1,13 @@
-/** Netsplit's messages are worded for its command line. For an assistant, a command becomes a tool, and a flag its argument. */
+/** Rewords CLI messages for an assistant: commands become MCP tool names, and flags become tool arguments. */
 import type * as z from 'zod/v4';
 import { scenarioNames } from '../../../core/lint/drill-scenarios';
 import { flagsOfCommands } from '../options/known-names';
 import { flagOf, schemas, type ToolName, valueOfSwitch } from './arguments';
 
-/** A tool's name starts with that of its command: `review_cluster`. */
+/** A tool's name starts with its command's name: `review` maps to `review_cluster`. */
 const toolOfCommand = new Map((Object.keys(schemas) as ToolName[]).map((tool) => [tool.split('_')[0], tool]));
 
-/** In a sentence, a plain word after a flag is not its value, unless it is a scenario or `none`. */
+/** Matches a flag's value in prose. An ordinary lowercase word is not taken as a value, unless it is a scenario name or `none`. */
 const value = String.raw`'[^'\n]*'|(?:${scenarioNames.join('|')}|none)(?![\w-])|(?![a-z]+(?![\w@/-]|\.\w))\w(?:[^\s\x60]*[\w?!])?`;
 const flag = `--[a-z][a-z-]*(?: (?:${value}))?`;
 
@@ -24,7 +24,10 @@ const piece = new RegExp(
   'gm',
 );
 
-/** `tool` owns the flags that stand without a command. The strings of `request` stay as they are, wherever the text repeats them. */
+/**
+ * Replaces the commands and flags in `text` with tools and arguments. A flag without a command is taken to belong to `tool`. Strings that
+ * the text echoes from `request` are left unchanged.
+ */
 export function inToolWords(text: string, tool: ToolName, request: object = {}): string {
   const given = Object.values(request)
     .flat()
@@ -46,7 +49,7 @@ export function inToolWords(text: string, tool: ToolName, request: object = {}):
   });
 }
 
-/** Undefined if no tool can do what the command does. */
+/** Describes a command line as a tool call. Returns undefined if no tool is equivalent. */
 function callOf(command: string | undefined, words: readonly string[]): string | undefined {
   const tool = toolOfCommand.get(command);
   if (!tool) return undefined;
@@ -56,14 +59,14 @@ function callOf(command: string | undefined, words: readonly string[]): string |
   return named && `\`${tool}\` with ${named}`;
 }
 
-/** `--nodes 2 --offline` becomes `nodes: 2, offline: true`. Undefined if a flag has no argument. */
+/** Converts `--nodes 2 --offline` to `nodes: 2, offline: true`. Returns undefined if a flag has no corresponding tool argument. */
 function argumentsOf(tool: ToolName, words: readonly string[]): string | undefined {
   const shape: Readonly<Record<string, z.ZodType>> = schemas[tool].shape;
   const values = new Map<string, string[]>();
   let current: string[] = [];
   for (const word of words) {
     if (word.startsWith('--')) {
-      // No tool applies an edit: `findFixes` returns it.
+      // No tool applies edits, so `--fix` maps to `findFixes` (`--diff`), which returns them as a patch.
       const argument = Object.keys(shape).find((name) => `--${flagOf(name)}` === (word === '--fix' ? '--diff' : word));
       if (!argument) return undefined;
       current = values.get(argument) ?? [];

@@ -1,4 +1,4 @@
-/** `netsplit explain`: a rule's page in the terminal. */
+/** `netsplit explain`: prints a rule's documentation, or the syntax of race and drill files. */
 
 import { explain as pageOf } from '../../../core/lint/explain';
 import { labRule, labRules } from '../../../core/lint/lab-rules';

@@ -1,4 +1,4 @@
-/** `netsplit init`: a configuration to start from. */
+/** `netsplit init`: creates a starter configuration, or instructions for coding assistants. */
 import path from 'node:path';
 import type { Rule } from '../../../core/lint/rule';
 import { rules } from '../../../core/rules/index';
@@ -52,7 +52,7 @@ function createConfiguration(host: Host): void {
   host.stdout.write(`Created ${configurationName}. All settings in it are commented out.\n`);
 }
 
-/** A configuration that says what can be said, and says nothing. */
+/** Returns a configuration that documents the settings in comments and changes no default. */
 function initialConfiguration(known: readonly Rule[]): string {
   const width = Math.max(0, ...known.map((rule) => rule.id.length)) + 2;
   const lines = known.map((rule) => {

@@ -17,7 +17,7 @@ import { ruleOf, type Subject, subjectOfDiagnostic } from './subjects';
 
 const investigateCommand = '_netsplit.investigateInChat';
 
-/** One function for each panel. It returns the page's failures while the panel is active. */
+/** Each open panel registers a callback here, which returns its failures while it is the active panel. */
 export const pageSubjects = new Set<() => readonly Subject[]>();
 
 export function registerChat(): Disposable {
@@ -29,13 +29,13 @@ export function registerChat(): Disposable {
 }
 
 export async function openInChat(subjects: readonly Subject[]): Promise<void> {
-  // Without `isPartialQuery`, VS Code would send it.
+  // Without `isPartialQuery`, VS Code would submit the prompt immediately.
   await commands.executeCommand(openChatCommand, { query: await promptFor(subjects), isPartialQuery: true });
 }
 
 const isFinding = ({ source, code }: Diagnostic): boolean => source?.split(' ')[0] === 'netsplit' && code !== undefined;
 
-/** One entry of the light bulb, for all of Netsplit's errors and warnings among `diagnostics`. */
+/** Returns at most one code action, which covers all of Netsplit's errors and warnings among `diagnostics`. */
 export function investigateActions(uri: Uri, diagnostics: readonly Diagnostic[]): readonly CodeAction[] {
   const findings = diagnostics.filter(
     (each) => isFinding(each) && each.severity <= DiagnosticSeverity.Warning && !ruleOf(each).endsWith('-suppression'),

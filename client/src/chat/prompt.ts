@@ -1,4 +1,4 @@
-/** The prompt of an investigation: the evidence, the code at its places, and the method. */
+/** Builds the chat prompt for investigating a finding: its evidence, code excerpts, and instructions for the assistant. */
 import { workspace } from 'vscode';
 import { promptOf, tasks } from '../../../design/assistant/method';
 import { quoted, quotedCode } from '../../../design/assistant/quote';
@@ -16,7 +16,7 @@ async function describe({ rule, isReproduced, evidence }: Subject): Promise<stri
   const lines = evidence.map(({ text, place }) => (place ? `${workspace.asRelativePath(place.uri)}:${place.line}: ${text}` : text));
   const excess = lines.length - limits.lines;
   if (excess > 0) lines.splice(limits.lines / 2, excess, `… ${excess} more`);
-  // The places of a finding about a secret hold that secret, under any name.
+  // Include no code excerpts for a finding about a secret: they would contain the secret, whatever it is named.
   const places = /cookie|secret/.test(rule) ? [] : evidence.flatMap(({ place }) => place ?? []);
   const distinct = places.filter(
     (place, index) => index === places.findIndex(({ uri, line }) => uri.path === place.uri.path && Math.abs(line - place.line) <= 1),
@@ -33,7 +33,7 @@ async function describe({ rule, isReproduced, evidence }: Subject): Promise<stri
 }
 
 async function excerptAt({ uri, line }: NonNullable<Evidence['place']>): Promise<readonly string[]> {
-  // A saved history can name any path.
+  // A saved history can refer to any path, so read only files that are open or in the workspace.
   const isOpen = workspace.textDocuments.some((document) => document.uri.toString() === uri.toString());
   if (!isOpen && !workspace.getWorkspaceFolder(uri)) return [];
   const document = await workspace.openTextDocument(uri).then(undefined, () => undefined);

@@ -1,4 +1,4 @@
-/** A diagnostic, or the failure on a page, as the subject of an investigation. */
+/** Converts a diagnostic, or a race or drill failure shown in a panel, into the input of an investigation prompt. */
 import { type Diagnostic, Uri } from 'vscode';
 import { errorsFirst } from '../../../core/picture/page';
 import type { Place } from '../../../core/picture/types';
@@ -14,7 +14,7 @@ export interface Evidence {
 
 export interface Subject {
   readonly rule: string;
-  /** True if a run showed it; a finding of `check` is only a suspicion. */
+  /** Whether a race or drill reproduced the problem. False for a static finding of `check`. */
   readonly isReproduced: boolean;
   /** The finding itself comes first. */
   readonly evidence: readonly Evidence[];

@@ -1,4 +1,4 @@
-/** The code of a decision as files of the project: one preview of the new and the changed files, applied together. */
+/** Adds a decision's generated code to the project. New and changed files are previewed and applied together. */
 import { type Memento, Uri, window } from 'vscode';
 import { bullets, codeSpan, joinLines, numbered, proseMarkdown } from '../../../core/text/markdown';
 import { counted } from '../../../core/text/words';
@@ -19,7 +19,7 @@ export function stateKey({ app }: ProjectFacts, { module }: Code): string {
   return `netsplit.design.stateBefore.${app}.${module}`;
 }
 
-/** Offers the files as diffs. The outcome of applying them is told later. */
+/** Previews the generated files as diffs. Returns an outcome only if it stops early; the result of applying them is shown later. */
 export async function createFiles(decision: Decision, memory: Memento, root?: Uri): Promise<Outcome | undefined> {
   const folder =
     root ?? (await mixFolder()) ?? (await chooseFolder('Folder for the files', 'Open a folder first. The files are created in it.'))?.uri;

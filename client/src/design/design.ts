@@ -1,4 +1,4 @@
-/** The command that opens the CAP Design Wizard: asks what it is, and opens the page with the answer. */
+/** The command that opens the CAP Design Wizard: asks for the use case, and opens the design page with it. */
 import { type ExtensionContext, Uri, type WorkspaceFolder, window, workspace } from 'vscode';
 import { readAnswers } from '../../../design/decide/answers';
 import { kindQuestion } from '../../../design/decide/decide';
@@ -23,8 +23,8 @@ interface Start {
 }
 
 /**
- * Opens a page for each decision in the argument, which is like an answers file or `{ answers, page, project }`.
- * Without answers it asks what is to be decided, unless `page` is true.
+ * Opens a page for each decision in `argument`, which is the content of an answers file or `{ answers, page, project }`. Without answers,
+ * asks for the use case, unless `page` is true.
  */
 export async function design(context: ExtensionContext, argument?: unknown): Promise<void> {
   const { answers = argument, page, project } = isMapping(argument) ? argument : {};
@@ -71,7 +71,7 @@ async function askWhat(context: ExtensionContext): Promise<Start | undefined> {
 
 async function savedStarts(): Promise<readonly Start[]> {
   const inFolders = (workspace.workspaceFolders ?? []).map(async (folder) => {
-    // A knowledge base that cannot be read is told when it is written.
+    // Ignore an unreadable knowledge base here. The error is reported on saving to it.
     const text = await knowledgeBaseText(folder).catch(() => undefined);
     return savedDecisions(text ?? '').flatMap(({ situations, choices }) =>
       situations.map((situation, index) => ({ situation, saved: { choice: choices[index], folder } })),

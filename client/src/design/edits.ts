@@ -20,7 +20,7 @@ import { textOf } from './project';
 
 interface Edit {
   readonly path: string;
-  /** The text that the edit was made for; undefined for a new file. */
+  /** The file's text when the edit was computed; undefined for a new file. */
   readonly before: string | undefined;
   readonly text: string;
 }
@@ -28,11 +28,11 @@ interface Edit {
 export interface Offer {
   readonly folder: Uri;
   readonly edits: readonly Edit[];
-  /** After “Apply” in the status bar. */
+  /** Completes the status bar label “Apply …”. */
   readonly name: string;
-  /** The button that makes the edits anew, for files that have changed. */
+  /** The label of the button that regenerates the edits. Named in the error when files have changed meanwhile. */
   readonly again: string;
-  /** Runs once all files are saved. Returns what to tell the user, unless it has told them itself. */
+  /** Runs once all files are saved. Returns the outcome to show, or undefined if it has shown its own message. */
   onApplied(): Promise<Outcome | undefined>;
 }
 
@@ -40,7 +40,7 @@ const scheme = 'netsplit-proposed';
 const applyCommand = 'netsplit.applyProposedChanges';
 const reviewTitle = 'Proposed Changes';
 
-/** The offer in the preview. A new one replaces it. */
+/** The changes being previewed. A new preview replaces them. */
 let pending: { readonly offer: Offer; readonly resources: Disposable[] } | undefined;
 let offers = 0;
 
@@ -52,7 +52,7 @@ export function registerProposedChanges(): Disposable {
   );
 }
 
-/** Opens the diffs. The offer lasts until it is applied or its preview is closed. */
+/** Opens the diffs. The changes stay pending until they are applied or the preview is closed. */
 export function offerEdits(offer: Offer): void {
   void preview(offer).catch((error: Error) => tell({ done: false, text: error.message }));
 }
@@ -60,7 +60,7 @@ export function offerEdits(offer: Offer): void {
 async function preview(offer: Offer): Promise<void> {
   const id = ++offers;
   await discard();
-  // The diff of a file that has changed would undo that change.
+  // If a file has changed since the edits were computed, applying them would undo that change.
   const changed = await changedSince(offer);
   if (id !== offers) return;
   if (changed.length > 0) return tell(refusal(changed, offer.again));
@@ -96,7 +96,7 @@ function updateTitleBar(): void {
   );
 }
 
-/** The status bar offers the edits while the user reads another file. */
+/** Adds an Apply button to the status bar, which stays visible while the user reads another file. */
 function statusButton({ name, edits }: Offer): Disposable {
   const button = window.createStatusBarItem();
   button.text = `$(check) Apply ${name}`;
@@ -121,10 +121,10 @@ async function apply(): Promise<void> {
   await tell(await applied(offer).catch((error: Error) => ({ done: false, text: error.message })));
 }
 
-/** A document has one kind of line ending, whatever its file has. */
+/** VS Code gives a document uniform line endings, even if the file on disk mixes them. */
 const withEndings = (text: string, ending: string): string => text.replace(/\r?\n/g, ending);
 
-/** The paths of the files that have neither the text that their edit was made for nor its result. An unsaved text counts. */
+/** Returns the paths of the files whose current text, saved or not, is neither the edit's `before` nor its result. */
 async function changedSince({ folder, edits }: Offer): Promise<readonly string[]> {
   const changed = await Promise.all(
     edits.map(async ({ path, before, text }) => {

@@ -1,4 +1,4 @@
-/** What rules find in the project, asked of the server. */
+/** Asks the language server for the findings of given rules. */
 import { CancellationError, ProgressLocation, window, workspace } from 'vscode';
 import type { BaseLanguageClient } from 'vscode-languageclient';
 import { type Evidence, type EvidenceParams, evidence } from '../../../core/workspace/protocol';
@@ -11,7 +11,10 @@ export interface Found {
   readonly uri: string;
 }
 
-/** Runs rules, by their ids, over these files, or over every file of the open folders; undefined when the user has cancelled it, or when they could not be run, which is shown. */
+/**
+ * Runs the rules with these ids on `files`, or on every file of the open folders. Returns undefined if the user cancels, or after showing
+ * an error.
+ */
 export async function findEvidence(
   client: BaseLanguageClient,
   rules: readonly string[],
@@ -22,7 +25,7 @@ export async function findEvidence(
   try {
     const answer = await window.withProgress(progress, async (_progress, token) => {
       const all = await client.sendRequest<Evidence>(evidence, params, token);
-      // A server that is told to stop answers with what it has.
+      // A cancelled request returns partial results, so discard them.
       return token.isCancellationRequested ? undefined : all;
     });
     if (!answer) return undefined;
@@ -41,7 +44,7 @@ export async function findEvidence(
   }
 }
 
-/** Without a folder the open documents are all there is. */
+/** Chooses the files to check. With no folder open, the default is the open Elixir documents. */
 function filesOf(files: readonly string[] | undefined): Pick<EvidenceParams, 'files'> {
   if (files) return { files };
   if ((workspace.workspaceFolders ?? []).length > 0) return {};

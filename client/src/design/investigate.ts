@@ -1,4 +1,4 @@
-/** Doctor: Find the Cause of a Symptom: from a symptom to its possible causes and what the rules find, on the page of a diagnosis. */
+/** *Doctor: Find the Cause of a Symptom*: shows a symptom's possible causes and the related findings in the diagnosis panel. */
 import type { BaseLanguageClient } from 'vscode-languageclient';
 import { investigateSymptom } from '../../../doctor/investigation';
 import { symptoms } from '../../../doctor/symptoms';

@@ -1,4 +1,4 @@
-/** What was learned, for the knowledge base: a gotcha from a finding or a rule. */
+/** The `netsplit.learn` command: saves a finding or a rule to the project's knowledge base as a gotcha. */
 import { type Diagnostic, type ExtensionContext, languages, type Uri, window, workspace } from 'vscode';
 import type { BaseLanguageClient } from 'vscode-languageclient';
 import { gotchaOfFinding, gotchaOfRule } from '../../../doctor/gotcha';
@@ -8,16 +8,16 @@ import { findEvidence } from './evidence';
 import { tell } from './outcome';
 import { askOne, type Item, separator } from './quick-input';
 
-/** What the command may be given instead of asking: a rule, and where it has a finding. */
+/** The command's optional argument, which skips the picker: a rule and, optionally, the location of one of its findings. */
 export interface LearnArgument {
   readonly rule: string;
-  /** Of the file; without it the entry is about the rule alone. */
+  /** The finding's file. If omitted, the entry describes the rule in general. */
   readonly uri?: string;
-  /** Of the finding, from 1; without it the first finding in the file. */
+  /** The finding's one-based line. Defaults to the rule's first finding in the file. */
   readonly line?: number;
 }
 
-/** Asks what was learned, or takes it from the argument, and writes it into the knowledge base. */
+/** Writes a finding or a rule to the knowledge base. Without an argument, the user picks one. */
 export async function learn(context: ExtensionContext, client: BaseLanguageClient, argument?: unknown): Promise<void> {
   const chosen = isLearnArgument(argument)
     ? argument

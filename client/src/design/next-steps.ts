@@ -1,4 +1,4 @@
-/** What is left to do after generated code was applied. It is a document, because a notification shows only one line. */
+/** Shows the steps that remain after generated code is applied. Uses a document, because a notification shows only one line. */
 import { commands, type Disposable, Uri, window, workspace } from 'vscode';
 
 const scheme = 'netsplit-steps';

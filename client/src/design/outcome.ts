@@ -1,8 +1,7 @@
-/** How something ended, told to the user. */
 import { window } from 'vscode';
 import type { Outcome } from '../knowledge-base';
 
-/** Shows an outcome, with what can be opened; nothing is shown when there is none. Resolves at once, not when the message is closed. */
+/** Shows the outcome, if any, as a notification, with an Open button if it has a file. Does not wait for the user to close it. */
 export async function tell(outcome: Outcome | undefined): Promise<void> {
   if (!outcome) return;
   const { done, text, file } = outcome;

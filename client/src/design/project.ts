@@ -1,4 +1,4 @@
-/** The Mix project of the open folders. */
+/** Locates and reads the workspace's Mix project for the design wizard. */
 
 import { Uri, workspace } from 'vscode';
 import { decodeLossy, decodeText } from '../../../core/text/encoding';
@@ -6,7 +6,7 @@ import { projectFacts } from '../../../design/code/project';
 import type { ProjectFacts } from '../../../design/code/types';
 import { exists } from '../folders';
 
-/** What the project in a folder says of itself, by default that of the first folder with a mix.exs; nothing is known without one. */
+/** Reads the facts of the Mix project at `root`, by default the first open folder with a mix.exs. The facts are empty if there is none. */
 export async function projectOf(root?: Uri): Promise<ProjectFacts> {
   const found = root ?? (await mixFolder());
   return projectFacts({
@@ -32,7 +32,10 @@ export async function mixFolder(): Promise<Uri | undefined> {
   return undefined;
 }
 
-/** The folder that a command or a kept page names by its URI. Files are created in it, so it must lie in the workspace. */
+/**
+ * Parses a project folder's URI from a command argument or a restored page. Returns undefined if it is outside the workspace, because files
+ * will be created in it.
+ */
 export function projectNamed(uri: unknown): Uri | undefined {
   const root = typeof uri === 'string' ? Uri.joinPath(Uri.parse(uri), '.') : undefined;
   return root && workspace.getWorkspaceFolder(root) && root;
@@ -44,7 +47,7 @@ export async function isMisread(file: Uri, text: string): Promise<boolean> {
   return 'reason' in decodeText(await workspace.fs.readFile(file));
 }
 
-/** The text as the editor has it; undefined where there is no such file. */
+/** Returns the file's text, including unsaved changes, or undefined if it does not exist. */
 export async function textOf(file: Uri): Promise<string | undefined> {
   return (await exists(file)) ? (await workspace.openTextDocument(file)).getText() : undefined;
 }

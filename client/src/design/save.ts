@@ -1,4 +1,4 @@
-/** A decision as a document of the project: a section of the knowledge base, or a decision record of its own. */
+/** Saves a decision as a section of the knowledge base or as a separate decision record. */
 import { FileType, type Memento, Range, Uri, WorkspaceEdit, type WorkspaceFolder, window, workspace } from 'vscode';
 import type { Decision } from '../../../design/decide/types';
 import { decisionRecord } from '../../../design/show/document';
@@ -10,7 +10,7 @@ import { stateKey } from './code';
 import { projectOf } from './project';
 import { askOne } from './quick-input';
 
-/** Folders in which projects keep their records, the usual one first. */
+/** Conventional folders for decision records. The first is the default. */
 const recordFolders = ['docs/decisions', 'docs/adr', 'doc/adr', 'doc/decisions', 'adr', 'decisions'];
 
 /** Asks where the decision is to be saved, and writes it there; undefined when the user picks nothing. */
@@ -42,7 +42,7 @@ async function mayReplace(file: Uri, saved: string, next: string): Promise<boole
   return (await window.showWarningMessage(question, { modal: true, detail }, 'Replace')) !== undefined;
 }
 
-/** The file of a record: the one that has its name already, else one with the next number. */
+/** Returns the existing record with this name, ignoring its number prefix, or else a new path with the next number. */
 async function recordFile({ uri }: WorkspaceFolder, fileName: string): Promise<Uri> {
   const homes = recordFolders.map((name) => Uri.joinPath(uri, name));
   const there = await Promise.all(homes.map(exists));

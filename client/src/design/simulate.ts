@@ -6,17 +6,17 @@ import { scenarioOrPreset } from '../../../design/simulate/scenario-for';
 import { openSimulator } from '../design-page';
 import { tell } from './outcome';
 
-/** What the command may be given to begin with. */
+/** The optional argument of `netsplit.simulate`. */
 export interface SimulateArgument {
-  /** The id of a way or a preset, as `netsplit simulate` calls it. */
+  /** The id of a built-in scenario or preset, as for `netsplit simulate`. */
   readonly preset?: string;
-  /** A scenario as a file holds it, in place of a preset. */
+  /** A scenario in the JSON file format. Takes precedence over `preset`. */
   readonly scenario?: unknown;
   /** Replaces the scenario's seed. */
   readonly seed?: number;
   /** Copies the scenario to the clipboard instead of opening it. */
   readonly copy?: boolean;
-  /** Opens it even with `copy`. */
+  /** Opens the simulator instead of copying, even if `copy` is set. */
   readonly play?: boolean;
 }
 

@@ -1,15 +1,15 @@
-/** Turns the bytes of a log into text, piece by piece, without anything of Node. */
+/** Decodes a log's bytes into text incrementally, without Node APIs. */
 import { Gunzip } from 'fflate/browser';
 import { logEncodingOf } from '../../../doctor/log/encoding';
 
-/** The returned function throws an Error that begins with `name` for what is not a log. */
+/** The returned decoder throws an Error that starts with `name` if the bytes are not text or the gzip data is damaged. */
 export function createDecoder(name: string, isGzip: boolean): (bytes: Uint8Array, isLast: boolean) => string {
   let decoder: InstanceType<typeof TextDecoder> | undefined;
   const decode = (bytes: Uint8Array): string => {
     if (bytes.length === 0) return '';
     if (!decoder) {
       const found = logEncodingOf(bytes);
-      // The rest of a reason is advice for the command line.
+      // Keep only the reason's first sentence: the rest is advice for the CLI.
       if ('reason' in found) throw new Error(`${name} is ${found.reason.split('. ')[0]}. Convert it to plain text first.`);
       decoder = new TextDecoder(found.encoding);
     }

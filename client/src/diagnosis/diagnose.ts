@@ -16,7 +16,10 @@ const named = ['selection', 'clipboard', 'file', 'project', 'probe', 'symptom'] 
 
 type Source = (typeof named)[number] | readonly Uri[];
 
-/** The argument of `netsplit.diagnose` is the URI of a log, or `{ from }` with one of `named`. The explorer adds all that are selected. */
+/**
+ * The argument of `netsplit.diagnose` is a log's URI, or `{ from }` with one of `sourceNames`. The Explorer passes all selected files as a
+ * second argument.
+ */
 export function registerDiagnose(client: BaseLanguageClient, panel: DiagnosisPanel, streamFile: StreamFile | undefined): Disposable {
   const clipboard = createClipboard();
 
@@ -47,7 +50,7 @@ export function registerDiagnose(client: BaseLanguageClient, panel: DiagnosisPan
       const doctor = inputs.length > 0 ? await read(inputs, progress, token) : undefined;
       if (token.isCancellationRequested) return undefined;
       progress.report({ message: 'checking the project' });
-      // A log says much without the project.
+      // If the project cannot be read, the log alone still gives a useful diagnosis.
       const answer = await readProject(client, file, [...doctorRules], token).catch(
         () => 'The project’s files could not be checked. For details, run `Netsplit: Show Log`.',
       );
@@ -121,7 +124,7 @@ async function read(inputs: readonly Input[], progress: Reporter, token: Cancell
       if (increment < 1) continue;
       progress.report({ message: `reading ${input.name}`, increment });
       increment = 0;
-      // Lets Cancel and other extensions run.
+      // Yield to the event loop, so that the Cancel button and other extensions keep working.
       await new Promise((resolve) => setTimeout(resolve));
     }
   }
@@ -129,7 +132,7 @@ async function read(inputs: readonly Input[], progress: Reporter, token: Cancell
   return doctor;
 }
 
-/** `project` is a sentence where there is none. */
+/** If no project could be read, `project` is a message that explains why. */
 function diagnosisOf(doctor: Doctor | undefined, project: Project | string): Diagnosis {
   if (typeof project === 'string') {
     if (!doctor) throw new Error(project.replaceAll('`', ''));

@@ -1,17 +1,17 @@
-/** What a diagnosis reads: the selection, the clipboard or a file, in chunks. */
+/** The log sources of a diagnosis: the selection, the clipboard or a file, each read in chunks. */
 import { type Disposable, env, FileType, type TextEditor, Uri, workspace } from 'vscode';
 import { mask } from '../../../core/text/mask';
 import { createDecoder } from './decoder';
 
-/** Reads a file of the disk. Browsers have none. */
+/** Streams a file from disk. Not available in the browser. */
 export type StreamFile = (path: string) => AsyncIterable<Uint8Array>;
 
 export interface Input {
   /** Completes "the log in …". */
   readonly name: string;
-  /** The document that links to its lines open. A compressed file has none. */
+  /** The document to open when the user clicks a reference to a log line. Undefined for a compressed file. */
   readonly uri: Uri | undefined;
-  /** Each with the share of the input, from 0 to 1, that it is. */
+  /** Yields the text in chunks. `share` is the chunk's fraction of the whole input, for progress reporting. */
   chunks(): AsyncIterable<{ readonly text: string; readonly share: number }>;
 }
 
@@ -23,7 +23,7 @@ const mostUnstreamedMiB = 64;
 export const nameOf = ({ path }: Uri): string => path.slice(path.lastIndexOf('/') + 1);
 
 export function selectionInput({ document, selection }: TextEditor): Input {
-  // Empty lines stand for those above the selection, so that line numbers are the document's.
+  // Pad with empty lines, so that line numbers match the document's.
   const text = '\n'.repeat(selection.start.line) + document.getText(selection);
   return textInput(`${nameOf(document.uri)} (selection)`, text, document.uri);
 }
@@ -63,10 +63,10 @@ export function createClipboard(): Clipboard {
 
 /** Throws an Error that says why the file cannot be read. */
 export async function fileInput(file: Uri, streamFile: StreamFile | undefined): Promise<Input> {
-  // With its folder, because the logs of several nodes often have one name.
+  // Include the folder, because the logs of different nodes often have the same file name.
   const name = workspace.asRelativePath(file);
   const open = workspace.textDocuments.find(({ uri }) => uri.toString() === file.toString());
-  // Unsaved text, or a document without a file, such as an output channel.
+  // Use the editor's text if it is unsaved or has no backing file, as for an output channel.
   if (open && (open.isDirty || workspace.fs.isWritableFileSystem(file.scheme) === undefined)) return textInput(name, open.getText(), file);
   const { type, size } = await workspace.fs.stat(file);
   if ((type & FileType.File) === 0) throw new Error(`${name} is not a regular file.`);
@@ -82,7 +82,7 @@ export async function fileInput(file: Uri, streamFile: StreamFile | undefined): 
   async function* chunks(): ReturnType<Input['chunks']> {
     try {
       const decode = createDecoder(name, isGzip);
-      // Small pieces of gzip, which may expand a thousandfold.
+      // Feed gzip data in small pieces, because it may expand a thousandfold.
       const step = isGzip ? 16 * 1024 : chunkSize;
       for (let chunk: Uint8Array | undefined = head; chunk; chunk = (await bytes.next()).value) {
         for (let at = 0; at < chunk.length; at += step) {

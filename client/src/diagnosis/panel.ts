@@ -1,4 +1,4 @@
-/** The one panel that shows a diagnosis or an investigation, and does what its links and buttons ask. */
+/** The single panel that shows a diagnosis or an investigation, and the handlers of its links and buttons. */
 import { commands, type ExtensionContext, Range, Uri, ViewColumn, window, workspace } from 'vscode';
 import { explainCommand } from '../../../core/workspace/protocol';
 import { investigationSection } from '../../../doctor/investigation-markdown';
@@ -62,7 +62,7 @@ async function perform(request: DiagnosisRequest, shown: ShownInvestigation, vie
   }
 }
 
-/** Writes the section and shows it: what only people know has to be filled in there. */
+/** Saves the investigation to the knowledge base and opens it there, so that the user can fill in the rest. */
 async function save({ investigation, root }: ShownInvestigation, viewColumn: ViewColumn): Promise<void> {
   const section = investigationSection(investigation);
   const folder = root === undefined ? undefined : workspace.getWorkspaceFolder(Uri.parse(root, true));

@@ -1,4 +1,4 @@
-/** Copies the probe, alone or with a command that runs it. */
+/** Copies the probe (a read-only script for a live node) to the clipboard, alone or inside a command that runs it. */
 import { commands, env, window } from 'vscode';
 import { probeScript } from '../../../doctor/probe/script';
 import { probeCommands, withProbeScript } from '../../../doctor/probe-commands';

@@ -1,10 +1,9 @@
-/** Work that shows its progress and can be cancelled. */
 import { type CancellationToken, type Progress, ProgressLocation, window } from 'vscode';
 import { tell } from '../design/outcome';
 
 export type Reporter = Progress<{ readonly message?: string; readonly increment?: number }>;
 
-/** Undefined if the user cancelled the work, or if it threw, which is shown. */
+/** Runs `work` with a cancellable progress notification. Returns undefined if the user cancels, or after showing a thrown error. */
 export async function withProgress<Result>(
   title: string,
   work: (progress: Reporter, token: CancellationToken) => Promise<Result>,

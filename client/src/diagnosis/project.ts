@@ -1,4 +1,4 @@
-/** Finds the Mix project that a diagnosis is about, and asks the server what is known of it. */
+/** Finds the Mix project to diagnose, and fetches its facts from the server. */
 import { type CancellationToken, FileType, Uri, window, workspace } from 'vscode';
 import type { BaseLanguageClient } from 'vscode-languageclient';
 import { rowsOf, shownDeployments, titleOf } from '../../../core/project/formation/rows';
@@ -13,7 +13,10 @@ export interface Project extends Required<Background> {
 /** How many levels below an open folder a `mix.exs` is looked for. */
 const depth = 2;
 
-/** A file of the project: the Elixir file that is shown, or else a `mix.exs` of the open folders. `cancelled` if the user picks none of several. */
+/**
+ * Returns a file that identifies the project: a visible Elixir file, or else a `mix.exs` in the open folders. Returns `cancelled` if there
+ * are several and the user picks none.
+ */
 export async function chooseProject(): Promise<Uri | 'cancelled' | undefined> {
   const shown = [window.activeTextEditor, ...window.visibleTextEditors].find(
     (editor) => editor?.document.languageId === 'elixir' && isOwnFile(editor.document.uri),
@@ -25,7 +28,7 @@ export async function chooseProject(): Promise<Uri | 'cancelled' | undefined> {
   return (await askOne('Which project is it about?', items)) ?? 'cancelled';
 }
 
-/** Not a dependency, and not a file beside the open folders. */
+/** False for untitled documents, dependencies, build output and files outside the open folders. */
 function isOwnFile(uri: Uri): boolean {
   if (uri.scheme === 'untitled' || /\/(?:deps|_build)\//.test(uri.path)) return false;
   return (workspace.workspaceFolders ?? []).length === 0 || workspace.getWorkspaceFolder(uri) !== undefined;
@@ -44,7 +47,7 @@ const reasons = {
   tooLarge: 'The project has more files than `netsplit.maxFiles` allows, so its files were not checked.',
 } as const;
 
-/** The project, or a sentence that says why there is none. */
+/** Returns the project's facts, or a message that explains why they are unavailable. */
 export async function readProject(
   client: BaseLanguageClient,
   file: Uri | undefined,

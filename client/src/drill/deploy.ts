@@ -7,7 +7,7 @@ export interface Deploy {
   readonly explores: boolean;
 }
 
-/** It does not run git, since the workspace may not be trusted. */
+/** Looks for a `.git` entry instead of running git, since the workspace may be untrusted. */
 export async function isInRepository(folder: Uri): Promise<boolean> {
   try {
     await workspace.fs.stat(Uri.joinPath(folder, '.git'));
@@ -31,7 +31,7 @@ const refChoice = (from: string, description: string): Choice => ({
   from,
 });
 
-/** One list asks both questions: between two lists, an open page would take the focus. */
+/** Asks both questions in one quick pick. With two, an open webview would steal the focus in between. */
 export async function askForDeploy(cli: LabCli, root: Uri, project: string): Promise<Deploy | undefined> {
   const refs = [
     refChoice('HEAD', 'The last commit'),

@@ -1,4 +1,4 @@
-/** Exploring makes calls that the user did not write, so each function is confirmed once for its project. */
+/** An exploring drill makes calls that the user did not write, so the user must confirm each function, once per project. */
 import { type CancellationToken, type Memento, window, workspace } from 'vscode';
 import type { Invocation, LabCli } from '../lab/cli';
 import { listingOf } from './survey';

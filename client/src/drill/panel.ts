@@ -1,4 +1,4 @@
-/** The one panel that shows the picture of a drill, and does what its links and buttons ask. */
+/** The single panel that shows a drill's diagram, and the handlers of its links and buttons. */
 import { commands, type ExtensionContext, Uri } from 'vscode';
 import type { BaseLanguageClient } from 'vscode-languageclient';
 import { explainCommand } from '../../../core/workspace/protocol';

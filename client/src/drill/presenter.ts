@@ -1,4 +1,4 @@
-/** The results of `netsplit drill` as texts and as the picture page. See docs/drill.md. */
+/** Presents the results of `netsplit drill` as text and in the drill panel. See docs/drill.md. */
 import type { ExtensionContext } from 'vscode';
 import type { BaseLanguageClient } from 'vscode-languageclient';
 import type { Place } from '../../../core/picture/types';
@@ -48,7 +48,10 @@ export interface DrillReport extends Report {
 
 const fileKey = (item: string): string => `drill.file:${item}`;
 
-/** The last failed drill of an item that needs no file, as a drill file. Like its page, it survives a reload of the window. */
+/**
+ * Returns the drill file generated from the last failed run of a test item that has no file. Like the result page, it survives a window
+ * reload.
+ */
 export const unsavedDrillFile = ({ workspaceState }: ExtensionContext, item: string): LabFile | undefined =>
   workspaceState.get(fileKey(item));
 
@@ -83,7 +86,7 @@ export function createDrillPresenter(context: ExtensionContext, client: BaseLang
     ],
     summaryOf: ({ drills }) => drills.map(verdictLine),
     causeOf: ({ drill }) => ({ failure: drill, scenarios: drill.drills }),
-    // A fault has no place in the code, but it is what led to the failure, so it is listed at the finding's own line.
+    // An injected fault has no source location. It led to the failure, so list it anyway, at the finding's own line.
     relatedOf: ({ drill, path, range }) => [
       ...drill.steps.map((step) => {
         const start = { line: step.line ?? 1, column: 1 };

@@ -4,7 +4,7 @@ import type { LabCli } from '../lab/cli';
 
 const args = ['for-each-ref', '--sort=-creatordate', '--count=500', '--format=%(refname:short)%00%(subject)%00%(symref)'];
 
-/** None if git fails: the drill then says why. */
+/** Returns an empty list if git fails. The drill reports the error later. */
 export const refsIn: LabCli['refsIn'] = (cwd) =>
   new Promise((resolve) => {
     execFile('git', [...args, 'refs/heads', 'refs/tags', 'refs/remotes'], { cwd }, (error, stdout) => {

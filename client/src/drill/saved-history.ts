@@ -1,4 +1,6 @@
-/** Opens a file of `netsplit drill --history` as the picture page. `--render` runs no code of the project, so it needs no trust. */
+/**
+ * Shows a file written by `netsplit drill --history` in the drill panel. `--render` runs no project code, so it needs no workspace trust.
+ */
 import { ProgressLocation, Uri, window, workspace } from 'vscode';
 import { pathWithin } from '../folders';
 import type { LabCli } from '../lab/cli';
@@ -38,7 +40,7 @@ async function rootFor(file: Uri, projects: readonly Uri[]): Promise<Uri | undef
   return (await window.showQuickPick(choices, { placeHolder: 'Which project is this history from?' }))?.root;
 }
 
-/** Its drills, or why there are none. */
+/** Runs `netsplit drill --render` on the file. Returns its drills, or an error message. */
 function render(cli: LabCli, file: Uri, root: Uri): Thenable<readonly DrillResult[] | string> {
   return window.withProgress({ location: ProgressLocation.Window, title: 'Reading the history' }, async (_, token) => {
     let result: readonly DrillResult[] | string = 'it has no drill.';

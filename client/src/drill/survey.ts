@@ -1,4 +1,4 @@
-/** What exploring would call, as the user reads it before any call. */
+/** Lists the functions that an exploring drill would call, for the confirmation dialog. */
 import { counted, shortened } from '../../../core/text/words';
 
 /** The output of `netsplit drill --explore-list`. A function is named as `Shop.add/2`. */
@@ -7,7 +7,7 @@ export interface Survey {
   readonly leftOut: readonly { readonly name: string; readonly reason: string }[];
 }
 
-/** A dialog does not scroll. */
+/** Line limits for the dialog, which cannot scroll. */
 const [mostCalled, mostLeftOut] = [12, 4];
 
 export function parseSurvey(text: string): Survey | undefined {
@@ -19,7 +19,7 @@ export function parseSurvey(text: string): Survey | undefined {
   }
 }
 
-/** Undefined if every function is confirmed. `brief` fits a dialog, and equals `whole` if that does. */
+/** Lists the unconfirmed functions, or returns undefined if there are none. `brief` is `whole` truncated to fit a dialog. */
 export function listingOf({ functions, leftOut }: Survey, confirmed: readonly string[]): Record<'brief' | 'whole', string> | undefined {
   const added = functions.filter((name) => !confirmed.includes(name));
   if (added.length === 0) return undefined;

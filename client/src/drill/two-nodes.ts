@@ -1,4 +1,7 @@
-/** A run of the tests on two nodes as one result of the Testing view, and its findings as race pages. See docs/drill.md. */
+/**
+ * Presents `drill --from-tests`, which runs the tests on two nodes, as one result in the Testing view. Its findings open in the race panel.
+ * See docs/drill.md.
+ */
 import type { Place } from '../../../core/picture/types';
 import { type Failure, isShownRace, type ShownRace, type Step, shownFormat } from '../../webview/race/messages';
 import type { Finding, Report, ScenarioResult } from '../lab/cli';
@@ -8,7 +11,7 @@ import type { RacePanel } from '../race/panel';
 
 export const showTwoNodesCommand = 'netsplit.showTwoNodes';
 
-/** See docs/formats.md. */
+/** A finding in the JSON of `drill --from-tests`. See docs/formats.md. */
 interface StoreFinding extends Finding {
   readonly design?: NonNullable<Failure['store']>['design'];
   readonly twoNodes: Place & {

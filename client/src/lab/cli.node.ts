@@ -18,7 +18,7 @@ export function createLabCli({ extensionUri, subscriptions }: ExtensionContext):
     },
   });
 
-  /** Resolves when the process has ended, with what to say if it has printed no result. */
+  /** Runs the CLI until it exits. Resolves with its stderr, or else a description of the exit, to show if it printed no result. */
   async function start(
     { tool, cwd, args, env }: Omit<Invocation, 'tool'> & { readonly tool: Invocation['tool'] | 'check' },
     format: string,
@@ -32,7 +32,7 @@ export function createLabCli({ extensionUri, subscriptions }: ExtensionContext):
     });
     let errors = '';
     running.add(child);
-    // On SIGTERM it stops the nodes, drops the database and reports the results so far.
+    // On SIGTERM the CLI stops the nodes, drops the database and reports the results so far.
     const cancellation = token.onCancellationRequested(() => child.kill());
     child.stderr.setEncoding('utf8').on('data', (text: string) => (errors = (errors + text).slice(-4000)));
     createInterface({ input: child.stdout }).on('line', onLine);
@@ -60,7 +60,7 @@ export function createLabCli({ extensionUri, subscriptions }: ExtensionContext):
       if (!hasEnded) onEvent(inEditorWords({ type: 'error', message }, invocation));
     },
     async writeBaseline(cwd, file, token) {
-      // The extension has no bundle for parser threads.
+      // Use `--jobs=1`, because the extension does not ship the bundle for parser threads.
       const notes = await start(
         { tool: 'check', cwd, args: ['--no-cache', '--jobs=1', `--write-baseline=${file}`], env: {} },
         'json',
@@ -75,13 +75,13 @@ export function createLabCli({ extensionUri, subscriptions }: ExtensionContext):
       const args = invocation.args.map((each) => (each === exploreFlag ? '--explore-list' : each));
       const errors = await start({ ...invocation, args }, 'json', (line) => lines.push(line), token);
       const survey = parseSurvey(lines.join('\n'));
-      // Its messages about the build come before the error.
+      // Strip the build output that precedes the error on stderr.
       return survey ? withEditorWording(survey, 'drill') : { error: errors.replace(/^.*^netsplit: /ms, '') };
     },
   };
 }
 
-/** An argument from the settings, such as `--help`, can make it print other text. */
+/** Parses a line of CLI output. Other text becomes a `message` event: an argument from the settings, such as `--help`, can produce some. */
 function eventOf<Result extends ScenarioResult, Whole extends Report>(line: string): LabEvent<Result, Whole> {
   try {
     const event = JSON.parse(line);

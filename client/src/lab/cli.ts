@@ -1,4 +1,7 @@
-/** `--format events` of `netsplit race` and `netsplit drill`, as far as the editor reads both alike. See docs/formats.md. */
+/**
+ * Types for the `--format events` output common to `netsplit race` and `netsplit drill`, and the interface for running the CLI. See
+ * docs/formats.md.
+ */
 import type { CancellationToken } from 'vscode';
 import type { Place } from '../../../core/picture/types';
 import type { Survey } from '../drill/survey';
@@ -12,7 +15,7 @@ export interface Scenario extends Partial<Place> {
 
 export interface Failure extends Place {
   readonly rule: string;
-  /** With `info`, it does not fail its scenario. */
+  /** A failure of severity `info` does not fail its scenario. */
   readonly severity?: string;
   readonly message: string;
 }
@@ -37,14 +40,14 @@ export interface Finding {
 export interface Report {
   readonly findings: readonly Finding[];
   readonly stopped?: string;
-  /** Why the run cannot say that nothing was found. */
+  /** The reasons why the run is inconclusive. */
   readonly problems?: readonly string[];
 }
 
 export interface Progress extends Readonly<Record<'finished' | 'total' | 'remainingMs', number>> {
-  /** What a drill is doing. */
+  /** The drill's current activity. */
   readonly text?: string;
-  /** The test that runs on two nodes. */
+  /** The current test, when the tests run on two nodes. */
   readonly test?: string;
 }
 
@@ -65,9 +68,9 @@ export interface Invocation {
   readonly env: Readonly<Record<string, string>>;
 }
 
-/** Absent in a browser. */
+/** Runs the bundled CLI. Not available in the browser. */
 export interface LabCli {
-  /** There it only draws histories. */
+  /** On Windows, races and drills cannot run, but saved histories can be rendered. */
   readonly isOnWindows: boolean;
   /** `MIX_ENV` in the editor's environment. */
   readonly mixEnv: string | undefined;
@@ -77,7 +80,7 @@ export interface LabCli {
     onEvent: (event: LabEvent<Result, Whole>) => void,
     token: CancellationToken,
   ): Promise<void>;
-  /** What a drill that explores would call. It compiles the project, and calls nothing. */
+  /** Lists the functions that an exploring drill would call. Compiles the project, but calls none of them. */
   survey(invocation: Invocation, token: CancellationToken): Promise<Survey | { readonly error: string }>;
   /** Records the findings of `check` in `cwd`. `text` says how many were written, or why none were. */
   writeBaseline(cwd: string, file: string, token: CancellationToken): Promise<{ readonly done: boolean; readonly text: string }>;

@@ -1,4 +1,4 @@
-/** Whether the editor may run a project: only on a disk, in a trusted workspace, and after one confirmation there. */
+/** Checks whether the editor may run a project's code: it must be on disk, in a trusted workspace, and confirmed once by the user. */
 import { commands, type ExtensionContext, type Uri, window, workspace } from 'vscode';
 import { enumerated } from '../../../core/text/words';
 import { verifyArguments, verifyVariables } from '../verify/settings';
@@ -6,7 +6,7 @@ import type { Invocation, LabCli } from './cli';
 import { type Settings, settingsOf } from './settings';
 import { type RunKind, type Tool, type ToolName, tools } from './tools';
 
-/** Whether the tool, or else both, can run in this window. If not, a message says why. */
+/** Whether races and drills can run in this window. If not, shows the reason; `tool` only affects its wording. */
 export function canRun(cli: LabCli | undefined, tool?: RunKind): boolean {
   const subject = tool ? tools[tool].plural : 'Races and drills';
   const folders = workspace.workspaceFolders ?? [];
@@ -28,14 +28,14 @@ export function canRun(cli: LabCli | undefined, tool?: RunKind): boolean {
 
 function readSettings(tool: RunKind, root: Uri): Settings & Pick<Invocation, 'env'> {
   const settings = workspace.getConfiguration('netsplit', root);
-  // The tests need the same variables as in a race.
+  // A two-node test run uses `race.env`, because races run the same tests.
   const env = Object.fromEntries(
     Object.entries(settings.get<object>(tool === 'drill' ? 'drill.env' : 'race.env') ?? {}).map(([name, value]) => [name, String(value)]),
   );
   return { ...settingsOf(tool, (setting) => settings.get(setting)), env };
 }
 
-/** How to start the CLI in the project, or undefined if the user declines. */
+/** Asks the user, once, for consent to run the project. Returns the CLI invocation, or undefined if they decline. */
 export function confirm(context: ExtensionContext, cli: LabCli, tool: RunKind, root: Uri): Promise<Invocation | undefined> {
   return askOnce(context, cli, root, { ...tools[tool], ...readSettings(tool, root), name: tool, tool: tool === 'race' ? tool : 'drill' });
 }
@@ -74,7 +74,7 @@ interface Question extends Settings, Pick<Invocation, 'tool' | 'env'>, Pick<Tool
   readonly name: string;
 }
 
-/** Asks again only when the environment or the settings differ. */
+/** Shows the consent dialog, unless the user has already accepted it for this project with the same environment and arguments. */
 async function askOnce({ workspaceState }: ExtensionContext, cli: LabCli, root: Uri, asked: Question): Promise<Invocation | undefined> {
   const { name, tool, question, effect, args, described, env } = asked;
   const mixEnv = (env.MIX_ENV ?? cli.mixEnv) || asked.mixEnv;

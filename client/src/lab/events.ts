@@ -1,4 +1,4 @@
-/** Every event of a run passes here before the editor shows any of it, so that no message advises a flag. */
+/** Rewords a CLI event for the editor, so that no message recommends a command-line flag. Applied to every event. */
 import { inEditor, withEditorWording } from '../../webview/wording';
 import type { Invocation, LabEvent, Report, ScenarioResult } from './cli';
 import { tools } from './tools';
@@ -10,7 +10,8 @@ export function inEditorWords<Result extends ScenarioResult, Whole extends Repor
   const run = tool === 'race' && args.includes(tools.race.unwritten.argument) ? 'tests' : tool;
   if (event.type === 'message') return { ...event, text: inEditor(event.text, run) };
   if (event.type !== 'error') return withEditorWording(event, run);
-  // A flag that the user wrote in the setting `arguments` is wrong. The flags of other settings have their value after a `=`.
+  // Leave an error unchanged if it is about a flag that the user typed in the `arguments` setting. Flags with values from other settings
+  // have the form `--flag=value`, and do not match.
   const wrong = /^(?:unknown \w+ )?`(--[\w-]+)/.exec(event.message)?.[1];
   return wrong !== undefined && args.includes(wrong) ? event : { ...event, message: inEditor(event.message, run) };
 }

@@ -1,4 +1,4 @@
-/** From the items that the user asked for to the runs of the CLI. */
+/** Groups the selected test items into CLI runs. */
 import type { TestItem } from 'vscode';
 import type { Deploy } from '../drill/deploy';
 import { exploreFlag, type RunKind, type ToolName, toolNames, unwrittenItems } from './tools';
@@ -8,19 +8,19 @@ import { childrenOf, isWritten, kindOf, projectOf, toolOf } from './tree';
 export interface Job {
   readonly tool: ToolName;
   readonly project: TestItem;
-  /** Races or drills and files without any, or the item that needs no file, or some of its scenarios. */
+  /** The items to run: declared races or drills and files that declare none, or else a built-in item or some of its scenarios. */
   readonly targets: readonly TestItem[];
-  /** The item that needs no file, if the scenarios come from there. */
+  /** The built-in item that the job belongs to, such as "Drill the application". Undefined for race and drill files. */
   readonly unwritten?: TestItem;
   readonly args: readonly string[];
 }
 
-/** The items that need no file take minutes, so they run only when they are chosen themselves. */
+/** Groups items into jobs by project and tool. Built-in items take minutes, so selecting a project does not include them. */
 export function jobsOf(include: readonly TestItem[], exclude: readonly TestItem[] = []): readonly Job[] {
   const expand = (item: TestItem): readonly TestItem[] => {
     if (exclude.includes(item)) return [];
     const kind = kindOf(item);
-    // The CLI runs the pairs of a race together.
+    // The CLI runs all call pairs of a race together, so run the parent race.
     if (kind === 'scenario' && item.parent && isWritten(item.parent)) return [item.parent];
     if (kind !== 'project' && (kind !== 'file' || item.children.size === 0)) return [item];
     return childrenOf(item.children).filter(isWritten).flatMap(expand);
@@ -44,7 +44,7 @@ function jobsIn(project: TestItem, tool: ToolName, items: readonly TestItem[]): 
     const unwritten = childrenOf(project.children).find((item) => kindOf(item) === kind);
     const chosen = items.filter((item) => item === unwritten || item.parent === unwritten);
     if (!unwritten || chosen.length === 0) continue;
-    // A scenario from the tests is recorded again from its own test.
+    // To rerun scenarios that were recorded from tests, record only those tests again.
     if (chosen.every(({ uri }) => uri?.path.endsWith('_test.exs')))
       jobs.push({ tool, project, unwritten, targets: chosen, args: [argument, ...testArguments(chosen)] });
     else jobs.push({ tool, project, unwritten, targets: [unwritten], args: [argument] });

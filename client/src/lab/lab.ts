@@ -1,4 +1,6 @@
-/** Races and drills in the Testing view, and their commands. The CLI runs them, in a process of its own. Start here. */
+/**
+ * The entry point of this folder: registers races and drills in the Testing view, and their commands. The CLI runs them in a child process.
+ */
 import { type Command, commands, Disposable, type ExtensionContext, type TestItem, tests, window } from 'vscode';
 import type { BaseLanguageClient } from 'vscode-languageclient';
 import { drillFindingCommand, type ReproduceArguments, reproduceCommand } from '../../../core/workspace/protocol';
@@ -41,7 +43,7 @@ export function registerLab(
   return Disposable.from(reproducing, ...(cli ? registerRuns(context, client, cli, confirmed) : registerRefusals()));
 }
 
-/** In a browser, files are still written. */
+/** Registers the commands for the browser, where they explain that nothing can run. Race and drill files can still be written. */
 function registerRefusals(): readonly Disposable[] {
   return [
     ...runKinds.flatMap((tool) => Object.values(commandsOf[tool]).map((id) => commands.registerCommand(id, () => canRun(undefined, tool)))),
@@ -66,7 +68,7 @@ function registerRuns(context: ExtensionContext, client: BaseLanguageClient, cli
     const ids = new Set(allItems().map(({ id }) => id));
     for (const runner of Object.values(runners)) runner.forget((id) => !ids.has(id));
     for (const tool of toolNames) {
-      // For the menu of the Testing view.
+      // These context keys control the Testing view's menu.
       void commands.executeCommand('setContext', `netsplit.${tool}.isOffered`, entriesOf(tool).length > 0);
       void commands.executeCommand('setContext', `netsplit.${tool}.hasFiles`, entriesOf(tool).some(isWritten));
     }
@@ -94,7 +96,7 @@ function registerRuns(context: ExtensionContext, client: BaseLanguageClient, cli
 
   function runFound(tool: ToolName, id: string, otherwise: string, deploy?: Deploy): Promise<void> {
     const choose = async () => {
-      // The page of a library's drill may ask to explore it.
+      // List the item if it is hidden. For example, a library has no Explore item, but its drill's page can request one.
       if (!itemWith(id)) await tree.offer(id);
       const found = itemWith(id);
       if (!found) void window.showErrorMessage(otherwise);
@@ -119,12 +121,12 @@ function registerRuns(context: ExtensionContext, client: BaseLanguageClient, cli
     const choices = tree.mixProjects().map((project) => ({ label: project.label, description: project.obstacles[kind] ?? '', project }));
     const chosen = choices.length === 1 ? choices[0] : await window.showQuickPick(choices, { title: label, placeHolder: 'Which project?' });
     if (!chosen) return undefined;
-    // As `netsplit drill` does.
+    // Like `netsplit drill`, prefer the project's drill files if it has any.
     const files = entriesOf('drill').filter((item) => isWritten(item) && `${rootOf(item)}` === `${chosen.project.root}`);
     if (tool === 'drill' && files.length > 0) return files;
     const id = unwrittenId(kind, chosen.project.root);
     if (!itemWith(id)) {
-      // The files are read as text, so a project that computes its configuration may run all the same.
+      // The obstacle comes from a text search, which misses computed configuration, so let the user override it.
       const why = `Judging by its files, ${chosen.label} ${chosen.description}. ${tools[tool].instead}`;
       if (!(await window.showWarningMessage(why, 'Run Anyway'))) return undefined;
       await tree.offer(id);

@@ -1,8 +1,8 @@
-/** Which result of a run belongs on a page that was open before it. */
+/** Chooses which result of a new run replaces the one on an open page. */
 import type { ScenarioResult } from './cli';
 
 export interface Ran<Result> {
-  /** The id of its item in the Testing view. */
+  /** The id of the result's item in the Testing view. */
   readonly item: string;
   readonly result: Result;
 }
@@ -10,8 +10,8 @@ export interface Ran<Result> {
 const worstFirst: readonly ScenarioResult['status'][] = ['failed', 'inconclusive', 'not-run', 'skipped', 'survived', 'passed'];
 
 /**
- * After a fix, a recorded call runs other statements and is another scenario. So a page whose item `isGone` follows the scenarios of its
- * name, and shows a pass only if they all pass.
+ * Returns the worst result for the page's item. If the item `isGone`, matches by scenario name instead: after a fix, a recorded call runs
+ * different statements and so becomes a new scenario.
  */
 export function resultFor<Result extends ScenarioResult>(
   page: { readonly item: string; readonly name: string; readonly isGone: boolean },

@@ -1,16 +1,16 @@
-/** Why an item that needs no file cannot run in a project, as far as its files tell. */
+/** Determines from a project's files why a built-in test item, such as "Drill the application", cannot run. */
 import type { Unwritten } from './tools';
 
 export interface ProjectSigns {
-  /** The text of `mix.exs`, and of those of an umbrella's children. */
+  /** The contents of the project's `mix.exs` files, including those of umbrella children. */
   readonly manifests: readonly string[];
-  /** The texts in `config`. */
+  /** The contents of the files in `config`. */
   readonly configuration: readonly string[];
   readonly hasTests: boolean;
   readonly isInRepository: boolean;
 }
 
-/** Each completes a sentence that begins with the project's name. Undefined: the item can run. */
+/** For each built-in item, why it cannot run, or undefined if it can. The text follows the project's name: "has no tests". */
 export type Obstacles = Readonly<Record<Unwritten['kind'], string | undefined>>;
 
 const codeOf = (texts: readonly string[]): string => texts.join('\n').replace(/(?:^|[ \t])#(?!\{).*/gm, '');

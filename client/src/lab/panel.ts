@@ -6,7 +6,7 @@ import type { ToolName } from './tools';
 
 export const verifyCommand = 'netsplit.verify';
 
-/** Shows the progress of a run on the page. With `tab`, the title of a new tab, the page opens now. */
+/** Shows a run's progress in the panel. If `tab` is given, opens the panel immediately, with that title if it is new. */
 export type TrackRun = (run: {
   readonly name: string;
   readonly tab: string | undefined;
@@ -15,9 +15,9 @@ export type TrackRun = (run: {
 
 interface TrackedRun {
   report(progress: string): void;
-  /** The summary stays on the page, unless the run has updated the result there. */
+  /** Ends the run. Shows `summary`, unless the run has already updated the result on the page. */
   end(summary?: string): void;
-  /** Ends the run with an answer that the user waits for, and opens the page again if it was closed. */
+  /** Ends the run and shows `answer`, such as a verdict. Reopens the panel if it was closed. */
   conclude(answer: Pick<RunStatus, 'text' | 'verification'>, onRequest?: OnVerdictRequest): void;
 }
 
@@ -73,7 +73,7 @@ export function createRunPanel<Shown>(
       conclude(answer, onRequest) {
         onVerdictRequest = onRequest;
         end(answer);
-        // The status of a queued run has taken the answer's place.
+        // The panel now shows the next queued run, so show the answer as a notification.
         if (runs.length > 0) void window.showInformationMessage(answer.text);
         else panel.reveal(tab ?? name, { viewColumn: column(), preserveFocus: true });
       },

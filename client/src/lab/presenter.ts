@@ -1,54 +1,54 @@
-/** What differs between races and drills after a run: their texts and their page. Types only. */
+/** The interface through which races and drills present their results, as text and as a page. */
 import type { Place } from '../../../core/picture/types';
 import type { Deploy } from '../drill/deploy';
 import type { Finding, Report, ScenarioResult } from './cli';
 import type { TrackRun } from './panel';
 import type { RunKind } from './tools';
 
-/** Where a result comes from. */
+/** The project and test item that a result belongs to. */
 export interface Origin {
   /** URI of the project's folder. */
   readonly root: string;
-  /** The id of its item in the Testing view. */
+  /** The id of the result's item in the Testing view. */
   readonly item: string;
-  /** Why the page has no result of the item's last run. */
+  /** Set if the page shows an older result. Explains why the latest run did not replace it. */
   readonly outdated?: string;
 }
 
 export type FailureOf<Result extends ScenarioResult> = Result['failures'][number];
 
-/** `Shown` is what the page shows. It is plain data, since it is also the argument of `showCommand`. */
+/** `Shown` is the page's data. It must be serialisable, since it is also the argument of `showCommand`. */
 export interface Presenter<Result extends ScenarioResult, Whole extends Report, Shown extends Origin> {
   readonly tool: RunKind;
   readonly showCommand: string;
   readonly nothingToShow: string;
 
-  /** For a run that has no scenarios: its report as one result. */
+  /** Converts the report of a run without scenarios into a single result. */
   resultOf?(report: Whole): Result;
-  /** Called with the report of an item that needs no file. */
+  /** Called with the report after a built-in item has run. */
   onUnwrittenReport?(item: string, report: Whole): void;
-  /** Why it is inconclusive, or did not run. */
+  /** Returns why the scenario was inconclusive or did not run. */
   reasonOf(result: Result): string | undefined;
   durationOf(result: Result): number;
-  /** For the output of the run: a line for the result, and the lines below it. */
+  /** Returns the result's lines for the test output: a heading, then details. */
   linesOf(result: Result): readonly [string, ...string[]];
-  /** For a test message: the lines below the failure's own message. */
+  /** Returns the lines that follow the failure's message in a TestMessage. */
   detailsOf(failure: FailureOf<Result>): readonly string[];
-  /** For the output, after the last result. */
+  /** Returns the lines that end the test output. */
   summaryOf(report: Whole): readonly string[];
-  /** Why the scenarios that passed checked none of the user's code, if that shows only at the end of the run. */
+  /** Returns a reason if the final report shows that the passing scenarios checked none of the user's code. */
   uncheckedIn?(report: Whole): string | undefined;
-  /** The failure behind a finding, and the ids of the scenarios that have it. */
+  /** Returns the failure that caused a finding, and the ids of the scenarios in which it occurred. */
   causeOf(finding: Whole['findings'][number]): { readonly failure: FailureOf<Result>; readonly scenarios: readonly string[] };
-  /** In place of the finding's own related places. */
+  /** Overrides the finding's related locations. */
   relatedOf?(finding: Whole['findings'][number]): Finding['related'];
-  /** The findings of the linter that it confirms. */
+  /** Returns the lint findings that this finding confirms. */
   confirmedBy?(finding: Whole['findings'][number]): readonly (Place & { readonly rule: string })[];
 
   pageOfFailure(origin: Origin, result: Result, failure: FailureOf<Result>): Shown;
-  /** Adds to the page of a failure what only its finding has. */
+  /** Extends a failure's page with data that only the final finding carries. */
   withFinding?(shown: Shown, finding: Whole['findings'][number]): Shown;
-  /** Where a result has a page whatever its status. */
+  /** Returns the page of a result of any status. Omitted by tools that have pages only for failures. */
   pageOfResult?(origin: Origin, result: Result): Shown | undefined;
   isShown(value: unknown): value is Shown;
   choiceOf(shown: Shown): { readonly label: string; readonly detail: string };
@@ -58,9 +58,9 @@ export interface Presenter<Result extends ScenarioResult, Whole extends Report, 
   readonly track: TrackRun;
   /** The name of the scenario that a page shows. */
   nameOf(shown: Shown): string;
-  /** What an open page becomes when its scenario has run again. The report is there once the run has ended. */
+  /** Returns the new content of an open page after its scenario has rerun. `report` is undefined until the run ends. */
   pageAfter(shown: Shown, origin: Origin, result: Result, report: Whole | undefined): Shown;
 }
 
-/** Runs the item with this id again. The name is for the message if it is gone. */
+/** Reruns the test item with this id. `name` appears in the error if the item no longer exists. */
 export type RunAgain = (item: string, name: string, deploy?: Deploy) => Promise<void>;

@@ -1,4 +1,4 @@
-/** The Mix projects of the workspace, and what can run in each. Files are only read. */
+/** Finds the workspace's Mix projects and what can run in each, without executing project code. */
 import { RelativePattern, Uri, workspace } from 'vscode';
 import { decodeLossy } from '../../../core/text/encoding';
 import { isInRepository } from '../drill/deploy';
@@ -22,7 +22,7 @@ export const notOwn = '**/{deps,_build,node_modules,.elixir_ls}/**';
 
 const isManifest = ({ path }: Uri): boolean => path.endsWith('/mix.exs');
 
-/** Whether the text of this file decides what can run. */
+/** Whether the file is a `mix.exs` or a config file. Their contents determine what can run. */
 export const describesProject = (uri: Uri): boolean => isManifest(uri) || /\/config\/.*\.exs$/.test(uri.path);
 
 const textOf = (file: Uri): Promise<string> => readRegularFile(file).then(decodeLossy, () => '');
@@ -33,7 +33,9 @@ const isChildOf = ({ root }: Manifest, outer: Manifest): boolean =>
 const isPartOf = (inner: Manifest, outer: Manifest): boolean =>
   isChildOf(inner, outer) || /(?:^|\/)(?:test|priv)\//.test(pathWithin(outer.root, inner.root) ?? '');
 
-/** Those in which the CLI runs: not the children of an umbrella, nor another project's fixtures and templates. */
+/**
+ * Returns the Mix projects in which the CLI can be started. Excludes umbrella children, and fixtures or templates inside another project.
+ */
 export async function projectsAmong(files: readonly Uri[]): Promise<readonly MixProject[]> {
   const all = await Promise.all(files.filter(isManifest).map(readManifest));
   const projects: MixProject[] = [];
@@ -41,7 +43,7 @@ export async function projectsAmong(files: readonly Uri[]): Promise<readonly Mix
     const { root } = manifest;
     const parts = [manifest, ...all.filter((one) => isChildOf(one, manifest))];
     const configuration = files.filter((file) => parts.some((part) => pathWithin(part.root, file)?.startsWith('config/')));
-    // The child of an umbrella may be open without the rest.
+    // Follow `config_path`, because an umbrella child may be open without its parent.
     const elsewhere = /\bconfig_path: *"([^"]+)"/.exec(manifest.text)?.[1];
     if (elsewhere) configuration.push(Uri.joinPath(root, elsewhere));
     const obstacles = obstaclesOf({

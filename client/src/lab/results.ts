@@ -13,13 +13,13 @@ export interface Views<Shown> {
   readonly squiggles: Squiggles<Shown>;
   /** The failures of each item's last run, by the `contextValue` of their test messages. */
   readonly messages: Map<string, Shown>;
-  /** The page of each item's last run, by the item's id, where results have one. */
+  /** The page of each item's last run, by item id. Filled only if the presenter has `pageOfResult`. */
   readonly pages: Map<string, Shown>;
 }
 
 export interface Results<Event, Shown> {
   handle(event: Event): void;
-  /** Known after the last event. */
+  /** Complete only after the last event. */
   readonly outcome: { readonly findings: Shown[]; readonly pages: Shown[]; error?: string; summary?: string };
 }
 
@@ -34,7 +34,7 @@ export function createResults<Result extends ScenarioResult, Whole extends Repor
   const root = rootOf(job.project);
   const items = new Map<string, TestItem>();
   const results = new Map<string, Result>();
-  /** The items that this run is for, with those that it removes. */
+  /** The ids of the run's items when it started, including any that it later removes. */
   const asked = new Set(job.targets.flatMap(withDescendants).map(({ id }) => id));
   const outcome: Results<unknown, Shown>['outcome'] = { findings: [], pages: [] };
   const originOf = ({ id }: TestItem): Origin => ({ root: root.toString(), item: id });
@@ -46,7 +46,7 @@ export function createResults<Result extends ScenarioResult, Whole extends Repor
     const inFile = job.targets.filter(({ uri }) => uri?.path === Uri.joinPath(root, path ?? '').path);
     return inFile.find((item) => lines.get(item) === line) ?? inFile[0];
   }
-  /** As they were when the CLI started: the user may edit the file while it compiles. */
+  /** The items' line numbers when the CLI started. The user may edit the file during compilation. */
   const lines = new Map(job.targets.map((item) => [item, (item.range?.start.line ?? 0) + 1]));
 
   function plan(scenarios: readonly Scenario[]): void {
@@ -60,7 +60,7 @@ export function createResults<Result extends ScenarioResult, Whole extends Repor
     const planned = new Set(items.values());
     const gone = job.targets.flatMap(({ children }) => childrenOf(children)).filter((child) => !planned.has(child));
     for (const item of gone) item.parent?.children.delete(item.id);
-    // After a fix, a recorded call runs other statements and is another scenario.
+    // Remove scenarios that no longer exist: after a fix, a recorded call runs different statements and becomes a new scenario.
     const replaced = job.targets.filter((item) => kindOf(item) === 'scenario' && !planned.has(item));
     for (const item of replaced) item.parent?.children.delete(item.id);
     squiggles.clear((id) => [...gone, ...replaced].some((item) => item.id === id));
@@ -103,7 +103,7 @@ export function createResults<Result extends ScenarioResult, Whole extends Repor
     updatePage();
   }
 
-  /** An open page shows the last run of its item, or says why it does not. `end` is the report, or the error in its place. */
+  /** Updates the open page with its item's new result, or marks it outdated. `end` is the final report or error, once there is one. */
   function updatePage(end?: Whole | string): void {
     presenter.update((shown) => {
       if (shown.root !== root.toString()) return undefined;
@@ -112,7 +112,7 @@ export function createResults<Result extends ScenarioResult, Whole extends Repor
       const all = [...results.values()].map((result) => ({ item: items.get(result.id)?.id ?? '', result }));
       const ran = resultFor({ item: shown.item, name: presenter.nameOf(shown), isGone }, all);
       const wasCutShort = ran?.result.status === 'not-run' || (ran?.result.status === 'inconclusive' && token.isCancellationRequested);
-      // Only the report says what a pass has covered.
+      // Wait for the final report before showing a pass, because only the report has the coverage.
       if (ran?.result.status === 'passed' && end === undefined && presenter.uncheckedIn) return undefined;
       if (ran && !wasCutShort) {
         const page = presenter.pageAfter(
@@ -121,7 +121,7 @@ export function createResults<Result extends ScenarioResult, Whole extends Repor
           ran.result,
           typeof end === 'object' ? end : undefined,
         );
-        // Of several pages, the one that is open stays.
+        // Sort the open page first, so that no other page replaces it when the run ends.
         outcome.pages.sort((a, b) => Number(b.item === page.item) - Number(a.item === page.item));
         return JSON.stringify(page) === JSON.stringify(shown) ? undefined : page;
       }
@@ -133,7 +133,7 @@ export function createResults<Result extends ScenarioResult, Whole extends Repor
     });
   }
 
-  /** Only the report has findings, to which the configuration and suppression comments have been applied. */
+  /** Handles the final report. Squiggles come from its findings, because only those respect the configuration and suppression comments. */
   function report(whole: Whole): void {
     if (job.unwritten) presenter.onUnwrittenReport?.(job.unwritten.id, whole);
     const only = presenter.resultOf?.(whole);
@@ -167,7 +167,7 @@ export function createResults<Result extends ScenarioResult, Whole extends Repor
     outcome.summary = [...tally([...results.values()]), ...(whole.problems ?? []), ...presenter.summaryOf(whole)].join('\n');
   }
 
-  /** VS Code lets a test that has passed become a skipped one within the same run. */
+  /** Given a `reason`, downgrades passed scenarios to "survived". VS Code allows changing a passed test to skipped within a run. */
   function withdrawPasses(reason: string | undefined): void {
     for (const [id, result] of results) {
       const item = items.get(id);
@@ -178,7 +178,10 @@ export function createResults<Result extends ScenarioResult, Whole extends Repor
     }
   }
 
-  /** A parent is green if its children passed or were skipped. It must not be where the run as a whole could not tell. */
+  /**
+   * Marks items as errored if the run as a whole was inconclusive. Otherwise VS Code would show a parent of passed and skipped children as
+   * green.
+   */
   function refuseGreen(problems: readonly string[]): void {
     const isSaid = [...results.values()].some(({ status }) => status === 'inconclusive');
     if (problems.length === 0 || isSaid || token.isCancellationRequested) return;
@@ -215,7 +218,7 @@ export function createResults<Result extends ScenarioResult, Whole extends Repor
           return plan(event.scenarios);
         case 'started': {
           const item = items.get(event.id);
-          // A drill has several scenarios, which only its progress counts.
+          // A drill contains several scenarios, so its count comes from `progress` events instead.
           if (job.tool === 'race') progress(`Scenario ${results.size + 1} of ${items.size}`);
           return item && run.started(item);
         }

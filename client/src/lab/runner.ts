@@ -1,4 +1,4 @@
-/** Runs the jobs of one tool and keeps what they showed: squiggles, pages, and the command that opens a page. */
+/** Runs the jobs of one tool, keeps the resulting squiggles and pages, and registers the command that opens a page. */
 import { type CancellationToken, commands, Disposable, type TestRun, window } from 'vscode';
 import type { ConfirmCalls } from '../drill/explore-consent';
 import type { Invocation, LabCli, Report, ScenarioResult } from './cli';

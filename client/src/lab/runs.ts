@@ -1,4 +1,4 @@
-/** A run of the Testing view: the confirmation, its jobs one after the other, and what opens when it ends. */
+/** Orchestrates a test run: asks for consent, runs the jobs in sequence, and opens the result page. */
 import {
   CancellationTokenSource,
   commands,
@@ -38,7 +38,7 @@ export interface Runs {
 
 export function createRuns({ context, cli, controller, tree, runners }: Parts): Runs {
   const profile = controller.createRunProfile('Run races and drills', TestRunProfileKind.Run, (request) => start(request), true);
-  /** Runs wait for each other: each one needs several nodes, and is slowed by the others. */
+  /** The tail of the run queue. Runs are serialised because each needs several nodes and would slow down the others. */
   let previous: Promise<unknown> = Promise.resolve();
 
   function inTurn(run: () => Promise<void>): Promise<void> {
@@ -47,7 +47,7 @@ export function createRuns({ context, cli, controller, tree, runners }: Parts): 
     return running;
   }
 
-  /** A run from the Testing view opens no page before its end, because that view shows the progress. */
+  /** Starts a test run. Commands pass `opensPage` to show progress in the panel; the Testing view shows progress itself. */
   async function start(
     request: TestRunRequest,
     { given, opensPage }: { given?: Deploy | undefined; opensPage?: true } = {},
@@ -101,7 +101,7 @@ export function createRuns({ context, cli, controller, tree, runners }: Parts): 
         for (const job of jobsNow()) {
           const invocation = invocations.get(keyOf(job));
           if (!invocation || token.isCancellationRequested) continue;
-          // Recording takes as long as the tests, before there is any scenario.
+          // Mark the items as started now: recording takes as long as the tests, and no scenario exists until it ends.
           if (job.unwritten) for (const item of job.targets) run.started(item);
           const kind = runKindOf(job);
           pages.get(kind)?.report('Starting');
@@ -121,7 +121,7 @@ export function createRuns({ context, cli, controller, tree, runners }: Parts): 
     }
   }
 
-  /** As the Testing view does before it starts a run, this saves the open files. */
+  /** Saves the open files before the run, as the Testing view does. */
   const runChosen: RunChosen = async (tool, choose, deploy) => {
     if (!canRun(cli, tool)) return;
     await tree.settled();

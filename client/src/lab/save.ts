@@ -10,7 +10,7 @@ export interface Saved {
   readonly hasPlaceholder: boolean;
 }
 
-/** Where the file is saved. If another text has its name, the name gets a number. */
+/** Returns the URI to save the file under. Adds a number to the name if it is taken by a file with different content. */
 export async function labFileUri(root: Uri, { name, text }: LabFile): Promise<Uri> {
   if (!/^\w+\.(?:race|drill)\.exs$/.test(name)) throw new Error(`${name} is not the name of a race file or a drill file.`);
   const numbered = (n: number) => Uri.joinPath(root, 'test', 'netsplit', n === 1 ? name : name.replace('.', `_${n}.`));
@@ -19,7 +19,7 @@ export async function labFileUri(root: Uri, { name, text }: LabFile): Promise<Ur
   return numbered(n);
 }
 
-/** A file with the same name and text is only opened. The first placeholder is selected. */
+/** Writes the file, unless an identical one exists, and opens it with the first TODO placeholder selected. */
 export async function saveLabFile(root: Uri, { name, text }: LabFile, viewColumn?: ViewColumn): Promise<Saved> {
   const uri = await labFileUri(root, { name, text });
   if (!(await exists(uri))) {
@@ -33,7 +33,7 @@ export async function saveLabFile(root: Uri, { name, text }: LabFile, viewColumn
   return { uri, hasPlaceholder: placeholder !== '' };
 }
 
-/** Shows the line that `--save` shows, if `mix.exs` lacks it. */
+/** Advises adding the test ignore filter to `mix.exs` if it is missing, as the CLI's `--save` does. */
 export async function adviseIgnoreFilter(root: Uri, tool: ToolName): Promise<void> {
   const mixExs = Uri.joinPath(root, 'mix.exs');
   const text = await textAt(mixExs);
@@ -43,7 +43,7 @@ export async function adviseIgnoreFilter(root: Uri, tool: ToolName): Promise<voi
   await window.showTextDocument(mixExs);
 }
 
-/** Saves it in the nearest Mix project around the finding. */
+/** Saves a race or drill file in the Mix project that contains the finding. */
 export async function saveForFinding({ uri, ...file }: ReproduceArguments): Promise<Saved | undefined> {
   const root = await mixProjectOf(Uri.parse(uri, true));
   if (root) return saveLabFile(root, file);
@@ -58,7 +58,7 @@ async function mixProjectOf(file: Uri): Promise<Uri | undefined> {
   return (await exists(Uri.joinPath(folder, 'mix.exs'))) ? folder : mixProjectOf(folder);
 }
 
-/** Undefined if it cannot be read. */
+/** Returns the file's text, or undefined if it cannot be read. */
 export function textAt(file: Uri): Thenable<string | undefined> {
   return workspace.fs.readFile(file).then(
     (bytes) => new TextDecoder().decode(bytes),

@@ -1,10 +1,10 @@
-/** The settings of the editor as flags of `netsplit race` and `netsplit drill`. */
+/** Converts the editor's settings to flags of `netsplit race` and `netsplit drill`. */
 import { ways } from '../../webview/wording';
 import { exploreFlag, type RunKind, type ToolName, tools } from './tools';
 
 export interface Settings {
   readonly args: readonly string[];
-  /** For the confirmation: a line for each setting that is set. */
+  /** One line per active setting, for the consent dialog. */
   readonly described: readonly string[];
 }
 
@@ -12,7 +12,10 @@ function namesFlag(args: readonly string[], flag: string): boolean {
   return args.some((each) => each === flag || each.startsWith(`${flag}=`));
 }
 
-/** `read` returns the value of a setting after `netsplit.`. A flag in `arguments` wins over the setting for it, unless that is a list. */
+/**
+ * `read` takes a setting's name without the `netsplit.` prefix. A flag in the `arguments` setting overrides its dedicated setting, unless
+ * that is a list.
+ */
 export function settingsOf(tool: RunKind, read: (setting: string) => unknown): Settings {
   const valuesOf = (setting: string) => [read(setting) ?? []].flat().map(String);
   const own = valuesOf(`${tool}.arguments`);
@@ -29,10 +32,10 @@ export function settingsOf(tool: RunKind, read: (setting: string) => unknown): S
   };
 }
 
-/** The flags that shape an exploration. Each has a value. */
+/** Flags that apply only with `--explore`. Each takes a value. */
 const shaping = ['--explore-with', '--explore-without', '--seed'];
 
-/** Those of a job, then those of the settings. No setting makes a drill explore, so running all tests never does. */
+/** Combines the job's arguments with those from the settings. `--explore` is dropped from the settings, so Run All Tests never explores. */
 export function argumentsOf(tool: ToolName, ofJob: readonly string[], ofSettings: readonly string[]): readonly string[] {
   const isShaping = (each: string, index: number) => shaping.some((flag) => namesFlag([each], flag) || ofSettings[index - 1] === flag);
   const applies = (each: string, index: number) => each !== exploreFlag && (ofJob.includes(exploreFlag) || !isShaping(each, index));

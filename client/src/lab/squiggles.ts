@@ -1,4 +1,4 @@
-/** The findings of runs as diagnostics. Each stays until every scenario that showed it has run again or is gone. */
+/** Shows the findings of races and drills as diagnostics. Each remains until every scenario that produced it has rerun or been removed. */
 import {
   CodeAction,
   CodeActionKind,
@@ -36,27 +36,27 @@ interface Squiggle<Shown> {
   readonly shown: Shown;
   /** `lib/shop.ex:12`, as the run reported it. */
   readonly reportedAt: string;
-  /** The findings of the linter that it stands for. Their lines count from 0, and follow edits. */
+  /** The lint findings that this squiggle confirms and replaces. Their lines are zero-based and track edits. */
   readonly confirms: readonly { readonly rule: string; readonly uri: Uri; line: number }[];
 }
 
 export interface SquiggleOptions<Shown> {
-  /** What the light bulb offers. Each command gets the page as its argument. */
+  /** Returns the commands for the light bulb menu. Each receives `shown` as its argument. */
   commandsOf(shown: Shown): readonly Command[];
-  /** For the one tool whose findings confirm those of the linter. */
+  /** Hides confirmed lint findings. Only races pass this. */
   readonly confirmed?: Confirmed | undefined;
 }
 
 export interface Squiggles<Shown> extends Disposable {
-  /** For the scenario of `shown.item`. Several scenarios with one finding give one squiggle. */
+  /** Adds a finding of the scenario `shown.item`. The same finding from several scenarios is shown once. */
   add(finding: Finding, shown: Shown, confirms?: readonly (Place & { readonly rule: string })[]): void;
-  /** The line, from 1, to which edits have moved the finding that was reported at this place of a project. */
+  /** Returns the current one-based line, after edits, of the finding originally reported at `place`. */
   lineOf(root: string, place: Place): number;
-  /** Removes the finding that was reported there. */
+  /** Removes the finding originally reported at `place`. */
   remove(root: string, place: Place): void;
-  /** Removes those of the items with such an id. */
+  /** Removes the squiggles of the test items whose id matches. */
   clear(isCleared: (item: string) => boolean): void;
-  /** One for each squiggle. */
+  /** Returns the failure page of each visible squiggle. */
   failures(): readonly Shown[];
 }
 
@@ -99,7 +99,7 @@ export function createSquiggles<Shown extends Origin>(tool: RunKind, { commandsO
       );
   }
 
-  /** Keeps them on their lines when lines are added or removed above. */
+  /** Moves squiggles and confirmed findings when lines are added or removed above them. */
   function follow({ document, contentChanges }: TextDocumentChangeEvent): void {
     const moving = squiggles.filter(({ uri }) => uri.toString() === document.uri.toString());
     if (contentChanges.length === 0) return;
@@ -114,7 +114,7 @@ export function createSquiggles<Shown extends Origin>(tool: RunKind, { commandsO
     for (const finding of squiggles.flatMap(({ confirms }) => confirms)) {
       if (finding.uri.toString() !== document.uri.toString()) continue;
       finding.line = moved(new Position(finding.line, 0));
-      // A line break within the indentation moves the code too.
+      // Skip blank lines: a newline typed inside the indentation also pushes the code down.
       while (finding.line < document.lineCount - 1 && document.lineAt(finding.line).isEmptyOrWhitespace) finding.line++;
     }
     for (const { diagnostic } of moving) {
@@ -157,7 +157,7 @@ export function createSquiggles<Shown extends Origin>(tool: RunKind, { commandsO
       diagnostic.relatedInformation = related.map(
         (step) => new DiagnosticRelatedInformation(new Location(fileOf(step.path), rangeOf(step.range)), step.message),
       );
-      // A finding that the configuration has lowered must not hide a warning.
+      // A finding downgraded to info or hint must not hide a lint warning.
       const hidden = severity === 'error' || severity === 'warning' ? confirms : [];
       const squiggle = {
         ...{ uri: fileOf(path), rule, diagnostic, shown, reportedAt: `${path}:${range.start.line}` },

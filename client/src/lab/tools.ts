@@ -1,11 +1,11 @@
-/** What differs between `netsplit race` and `netsplit drill` before a run: their names, their items and what the user confirms. */
+/** The labels, built-in test items and consent texts of `netsplit race` and `netsplit drill`. */
 
 export type ToolName = 'race' | 'drill';
 
-/** The tests on two nodes are a drill with its own confirmation, settings and results. */
+/** `twoNodes` is `drill --from-tests`, which has its own consent dialog, settings and results. */
 export type RunKind = ToolName | 'twoNodes';
 
-/** An item that needs no file. It takes long, so it runs only when it is chosen itself. */
+/** A test item that needs no race or drill file. It is slow, so it runs only when selected directly. */
 export interface Unwritten {
   readonly kind: 'tests' | 'twoNodes' | 'application' | 'explore' | 'deploy';
   readonly label: string;
@@ -13,22 +13,22 @@ export interface Unwritten {
 }
 
 export interface Tool {
-  /** As a sentence begins. */
+  /** Capitalised, to start a sentence: "Races". */
   readonly plural: string;
   /** The title of the page's tab. */
   readonly tab: string;
-  /** Unless `MIX_ENV` is set. */
+  /** The default, if `MIX_ENV` is not set. */
   readonly mixEnv: string;
   readonly question: string;
-  /** What happens after the project is compiled. */
+  /** Completes the consent dialog's sentence "Netsplit will compile the Mix project …". */
   readonly effect: string;
-  /** The one that has a command. */
+  /** The built-in item that the tool's palette command runs. */
   readonly unwritten: Unwritten;
-  /** For every run. */
+  /** CLI arguments passed on every run. */
   readonly args: readonly string[];
-  /** What to do in a project without files. */
+  /** Advice for a project without race or drill files. */
   readonly withoutFiles: string;
-  /** What to do in a project where `unwritten` cannot run. */
+  /** Advice for a project in which the `unwritten` item cannot run. */
   readonly instead: string;
 }
 
@@ -40,7 +40,7 @@ export const tools: Readonly<Record<ToolName, Tool> & { twoNodes: Omit<Tool, 'wi
     question: 'Run your application on real nodes, and race its calls?',
     effect: 'start it on up to two local nodes, and run each call tens of times. For the calls from the tests, it runs mix test first.',
     unwritten: { kind: 'tests', label: 'Race the calls from the tests', argument: '--from-tests' },
-    // A race file may hold the secrets of test data. The editor shows it nowhere, and writes it only when it is asked to.
+    // A generated race file may contain secrets from test data. The editor writes and opens it only when the user asks to save it.
     args: ['--reveal-race-files'],
     withoutFiles: 'Run “Race the calls from the tests”, or use “Reproduce this race” on a finding.',
     instead: 'Name the calls in a race file in test/netsplit, or use “Reproduce this race” on a finding.',

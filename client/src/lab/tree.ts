@@ -1,4 +1,7 @@
-/** The items of the Testing view: Mix projects, their race files and drill files with what they declare, and the items that need no file. Only what can run is listed. */
+/**
+ * Maintains the Testing view's tree: Mix projects, their race and drill files with the declarations in them, and the built-in items. Lists
+ * only what can run.
+ */
 import { Disposable, Range, type TestController, type TestItem, type TestItemCollection, Uri, workspace } from 'vscode';
 import { type BaseLanguageClient, State } from 'vscode-languageclient';
 import { isFetchedOrBuilt } from '../../../core/analysis/sources/file-role';
@@ -9,17 +12,17 @@ import { describesProject, type MixProject, notOwn, projectsAmong } from './proj
 import { textAt } from './save';
 import { type ToolName, toolNames, type Unwritten, unwrittenItems } from './tools';
 
-/** A `scenario` is known only from a run: a pair of a race's `calls`, or one from the tests. */
+/** A `scenario` item is created by a run. It is one pair of a race's `calls`, or was recorded from the tests. */
 export type Kind = 'project' | 'file' | ToolName | Unwritten['kind'] | 'scenario';
 
 export const kindOf = ({ id }: Pick<TestItem, 'id'>): Kind => id.slice(0, id.indexOf(' ')) as Kind;
 
-/** A file, or what it declares. */
+/** Whether the item is a race or drill file, or a declaration in one. */
 export const isWritten = (item: TestItem): boolean => ['file', ...toolNames].includes(kindOf(item));
 
 export const isUnwrittenDrill = (item: TestItem): boolean => ['twoNodes', 'application', 'explore', 'deploy'].includes(kindOf(item));
 
-/** Of any item but a project. */
+/** Returns the tool that runs the item. Not meaningful for a project item. */
 export const toolOf = (item: TestItem): ToolName => (isUnwrittenDrill(item) || item.uri?.path.endsWith('.drill.exs') ? 'drill' : 'race');
 
 export const childrenOf = (items: TestItemCollection): readonly TestItem[] => [...items].map(([, item]) => item);
@@ -41,7 +44,10 @@ const isWatched = (uri: Uri): boolean =>
 
 const survivedMark = ' (survived, nothing checked)';
 
-/** The Testing view has no state between passed and skipped, so the label says it. A screen reader gets a description in place of the label. */
+/**
+ * Adds or removes the "survived" suffix, since the Testing view has no state between passed and skipped. It goes in the label because a
+ * screen reader would read a description instead of the label.
+ */
 export function markSurvived(item: TestItem, hasSurvived: boolean): void {
   const label = item.label.endsWith(survivedMark) ? item.label.slice(0, -survivedMark.length) : item.label;
   item.label = hasSurvived ? label + survivedMark : label;
@@ -50,9 +56,9 @@ export function markSurvived(item: TestItem, hasSurvived: boolean): void {
 export interface Tree extends Disposable {
   /** Resolves when the items show every change that was made before the call. */
   settled(): Promise<void>;
-  /** Also those in which nothing can run, and which therefore have no item. */
+  /** Returns all Mix projects, including those that have no item because nothing can run in them. */
   mixProjects(): readonly MixProject[];
-  /** Lists an item that needs no file in spite of its obstacle, because the user asked for it. */
+  /** Lists a built-in item despite its obstacle, because the user asked to run it. */
   offer(id: string): Promise<void>;
   scenarioItem(parent: TestItem, scenario: Scenario): TestItem;
 }
@@ -64,7 +70,7 @@ export function createTree(controller: TestController, client: BaseLanguageClien
   const requested = new Set<string>();
   let mixProjects: readonly MixProject[] = [];
 
-  /** One update at a time, and no update waits twice. */
+  /** Queues an update, unless one with the same key is already waiting. Updates run one at a time. */
   function schedule(key: string, update: () => Promise<void>): Promise<void> {
     if (waiting.has(key)) return queue;
     waiting.add(key);
@@ -75,7 +81,7 @@ export function createTree(controller: TestController, client: BaseLanguageClien
     return queue;
   }
 
-  /** An item that exists is kept, with its results and its children. */
+  /** Gets or creates an item. Reusing an existing one preserves its results and children. */
   function ensure(items: TestItemCollection, id: string, label: string, uri?: Uri): TestItem {
     const known = items.get(id);
     if (known && known.uri?.toString() === uri?.toString()) return known;
@@ -112,7 +118,7 @@ export function createTree(controller: TestController, client: BaseLanguageClien
     for (const { root, label, obstacles } of workspace.isTrusted && !cli.isOnWindows ? mixProjects : []) {
       const offered = unwrittenItems.filter(({ kind }) => !obstacles[kind] || requested.has(unwrittenId(kind, root)));
       const written = files.filter(isLabFile).flatMap((uri) => {
-        // In the project itself, or in a child of an umbrella.
+        // Match `test/netsplit` in the project root or in an umbrella child.
         const [, folder, child, name] = /^([^/]+\/([^/]+)\/)??test\/netsplit\/(.+)$/.exec(pathWithin(root, uri) ?? '') ?? [];
         const isOfOther = folder && mixProjects.some((other) => other.root.path === Uri.joinPath(root, folder.slice(0, -1)).path);
         if (name === undefined || isOfOther) return [];
@@ -120,7 +126,7 @@ export function createTree(controller: TestController, client: BaseLanguageClien
       });
       if (offered.length + written.length === 0) continue;
       const project = ensure(controller.items, `project ${root}`, label);
-      // Not a description, which a screen reader gets in place of the label.
+      // Use the label, not a description, which a screen reader would read instead of the label.
       project.label = label;
       const kept = offered.map((unwritten) => {
         const item = ensure(project.children, unwrittenId(unwritten.kind, root), unwritten.label);
@@ -147,7 +153,7 @@ export function createTree(controller: TestController, client: BaseLanguageClien
     if (file) void schedule(file.id, () => readFile(file, uri));
   }
 
-  /** A folder that is created, renamed or deleted is one event, without those of its files. */
+  /** Rescans if a created or deleted path may affect the tree. A folder produces one event, and none for the files in it. */
   async function moved(uri: Uri): Promise<void> {
     if (isFetchedOrBuilt(workspace.asRelativePath(uri, false).replace(/\.git$/, ''))) return;
     const mayMatter = /(?:_test\.exs|\/(?:\.git|(?:test|config)(?:\/[^.]+)?|apps(?:\/[^/]+)?))$/.test(

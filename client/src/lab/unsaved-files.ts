@@ -1,7 +1,10 @@
 /** Saves the open files of a project before a fix is proven. */
 import { Uri, window, workspace } from 'vscode';
 
-/** The lab copies the files on disk. They are saved as before a test run, or else after a question. */
+/**
+ * Saves the project's dirty documents, because the lab copies files from disk. Asks first if `testing.saveBeforeTest` is off. Returns false
+ * if any stay unsaved.
+ */
 export async function saveOpenFiles(root: Uri): Promise<boolean> {
   const unsaved = workspace.textDocuments.filter(
     ({ isDirty, uri }) => isDirty && uri.toString().startsWith(Uri.joinPath(root, '/').toString()),

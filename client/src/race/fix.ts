@@ -1,4 +1,4 @@
-/** *Find a fix*: has the CLI try edits for one finding in its copy of the project, and previews the one that it has proven. */
+/** *Find a fix*: the CLI tries candidates for one finding in a copy of the project, and the proven fix is previewed. */
 import { type Command, commands, Disposable, type ExtensionContext, ProgressLocation, type TestItem, Uri, window } from 'vscode';
 import { type Fix, isShownRace, type ShownRace } from '../../webview/race/messages';
 import { offerEdits } from '../design/edits';
@@ -20,11 +20,11 @@ interface Parts extends Pick<Runs, 'inTurn'> {
   readonly cli: LabCli;
   readonly pages: RacePanel;
   squigglesOf(shown: ShownRace): Squiggles<ShownRace>;
-  /** In the Testing view. */
+  /** Looks up an item of the Testing view by id. */
   itemWith(id: string): Promise<TestItem | undefined>;
 }
 
-/** Both commands take a page with a failure. */
+/** Registers the commands that find and preview a fix. Their argument is a `ShownRace` with a failure. */
 export function registerFixes(parts: Parts): Disposable {
   const { context, cli, pages, squigglesOf } = parts;
   const searching = new Set<string>();
@@ -35,7 +35,7 @@ export function registerFixes(parts: Parts): Disposable {
     if (!failure || !canRun(cli, kind)) return;
     const root = Uri.parse(shown.root, true);
     const item = await parts.itemWith(shown.item);
-    // A fix must not break another scenario, and a derived one needs several tests, so the whole entry runs.
+    // Run the scenario's parent item: a fix must not break sibling scenarios, and a derived scenario needs several tests.
     const [job] = item ? jobsOf([kindOf(item) === 'scenario' && item.parent ? item.parent : item]) : [];
     if (!job) return void window.showErrorMessage(`“${scenario.name}” is no longer in the Testing view. Run it again from there.`);
     const invocation = await confirm(context, cli, kind, root);
@@ -63,7 +63,7 @@ export function registerFixes(parts: Parts): Disposable {
       name: 'the fix',
       again: findFix.title,
       async onApplied() {
-        // The race has passed with this very text.
+        // Remove the squiggle without a rerun: the race already passed with exactly this code.
         squigglesOf(shown).remove(root, failure);
         pages.update((open) => (open.fix?.files === fix.files ? { ...open, fix: { ...fix, applied: true } } : undefined));
         return { done: true, text: [`Changed and saved ${paths}.`, ...(fix.caveats ?? [])].join(' ') };
@@ -81,7 +81,7 @@ interface FixReport extends Report {
   readonly findings: readonly (Report['findings'][number] & Partial<Record<'race' | 'twoNodes', { readonly fix?: Fix }>>)[];
 }
 
-/** Undefined if it was cancelled or has no result, which a message then explains. */
+/** Runs the CLI to find a fix. Returns undefined if cancelled, or after showing why there is no result. */
 function search({ cli, inTurn }: Parts, invocation: Invocation, place: string): Thenable<Fix | undefined> {
   const args = [...invocation.args, '--diff', `--finding=${place}`];
   const options = { location: ProgressLocation.Notification, title: `Finding a fix for ${place}`, cancellable: true };

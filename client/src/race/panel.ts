@@ -1,4 +1,4 @@
-/** The one panel that shows a race, and does what its links and buttons ask. */
+/** The single panel that shows a race, and the handlers of its links and buttons. */
 import { commands, type ExtensionContext, Uri } from 'vscode';
 import { designCommand, explainCommand } from '../../../core/workspace/protocol';
 import { isRaceRequest, isShownRace, type ShownRace } from '../../webview/race/messages';

@@ -1,4 +1,4 @@
-/** The results of `netsplit race` as texts and as the race page. See docs/lab.md. */
+/** Presents the results of `netsplit race` as text and in the race panel. See docs/lab.md. */
 import type { ExtensionContext } from 'vscode';
 import type { Place } from '../../../core/picture/types';
 import { callName } from '../../../core/text/race-calls';
@@ -16,9 +16,9 @@ interface RaceResult extends ScenarioResult {
   readonly failures: readonly Failure[];
   readonly schedules: number;
   readonly switches: number;
-  /** Absent if crashes were not tried. */
+  /** The number of crash points tried. Absent if crash testing did not run. */
   readonly crashes?: number;
-  /** Empty if the call was only crashed. */
+  /** The node counts on which the calls were raced. Empty if the call was only crash-tested. */
   readonly nodes: readonly number[];
   readonly accepted: readonly string[];
   readonly notes: readonly string[];

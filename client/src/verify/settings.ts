@@ -11,7 +11,7 @@ const notForVerify = new Set([
   ...['--save', '--fix', '--diff', '--finding', '--reveal-race-files', '--history', '--html', '--write-baseline'],
 ]);
 
-/** Takes the arguments of both tools. A flag with the same value in both is passed once. */
+/** Filters the combined race and drill arguments for `verify`. A flag with the same value in both is passed once. */
 export function verifyArguments(args: readonly string[]): readonly string[] {
   const flags: string[][] = [];
   for (const argument of args) {
@@ -22,7 +22,10 @@ export function verifyArguments(args: readonly string[]): readonly string[] {
   return [...new Map(kept.map((flag) => [flag.join('='), flag])).values()].flat();
 }
 
-/** The tests need the variables of races, also beside a drill. One process cannot give races and drills different values. */
+/**
+ * Merges the environment variables for `verify`. The race variables are included even for drills, because the tests need them. Returns a
+ * `conflict` if races and drills both run and need different values.
+ */
 export function verifyVariables(
   used: readonly ToolName[],
   { race, drill }: Readonly<Record<ToolName, Variables>>,

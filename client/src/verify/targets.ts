@@ -9,7 +9,7 @@ import { childrenOf, isWritten } from '../lab/tree';
 
 export type ItemWith = (id: string) => Promise<TestItem | undefined>;
 
-/** The race or drill of a failure's page. Returns nothing if the user declines, or after a message. */
+/** Returns the test item to verify for a failure's page. Returns an empty list if the user declines, or after showing an error. */
 export async function targetsOfPage(
   context: ExtensionContext,
   shown: ShownRace | ShownDrill,

@@ -1,4 +1,4 @@
-/** The report of `netsplit verify` as a page shows it. See docs/verify.md. */
+/** Converts the report of `netsplit verify` into the data for the result page. See docs/verify.md. */
 import type { Verification } from '../../webview/messages';
 import { inEditor } from '../../webview/wording';
 import type { Report } from '../lab/cli';
@@ -20,7 +20,7 @@ export interface VerifyReport extends Report, Pick<Verification, 'verdict' | 'co
   readonly tests?: Partial<Record<Version, Amounts>>;
 }
 
-/** The verdict alone does not say this: a failure that was already silenced may remain beside a fix. */
+/** The verdict `fixed` does not imply this: an already suppressed failure may remain. */
 export const haveAllFilesPassed = ({ checks }: VerifyReport): boolean =>
   checks.every(({ kind, after }) => kind === 'default' || after?.status === 'passed');
 

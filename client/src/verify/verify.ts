@@ -44,7 +44,7 @@ interface Request {
   readonly origin?: string | undefined;
 }
 
-/** The command takes the page of a failure. Without one, it verifies all files of a project. */
+/** Registers the command. Its argument is a failure's page data; without one, it verifies all race and drill files of a project. */
 export function registerVerify(parts: Parts): Disposable {
   return commands.registerCommand(verifyCommand, async (argument: unknown) => {
     if (!canRun(parts.cli)) return;
@@ -113,7 +113,7 @@ async function verify(parts: Parts, request: Request): Promise<void> {
   }
 }
 
-/** Returns the report, or the error in its place. */
+/** Returns the report, or an error message. */
 function runCli(
   cli: LabCli,
   invocation: Invocation,
@@ -139,7 +139,7 @@ function runCli(
   });
 }
 
-/** Once the fix is committed, `HEAD` no longer has the bug. */
+/** Asks for another base commit and verifies again. Needed once the fix is committed, because `HEAD` then no longer has the bug. */
 async function verifyAgainstOther(parts: Parts, request: Request): Promise<void> {
   const against = await window.showInputBox({
     title: 'Verify against another commit',

@@ -1,4 +1,4 @@
-/** The decision, its CAP label and its buttons, above the tabs of the first screen and of the full evaluation. */
+/** Renders the recommendation, its CAP label and the action buttons, followed by the Decision and evaluation tabs. */
 import { html, nothing, type TemplateResult } from 'lit';
 import { rivalIn } from '../../../design/decide/decide';
 import { whyNot } from '../../../design/decide/shortlist';
@@ -34,7 +34,7 @@ export function answerView(page: DecidedPage): TemplateResult {
   `;
 }
 
-/** Says whether the option that is shown is the recommended one, and offers the way back. */
+/** Shows whether the selected option is the recommended one. If not, adds a link back to the recommendation. */
 function standing({ decision: { nothingFits }, selected, recommended, pick, focus, view }: DecidedPage): TemplateResult {
   if (!nothingFits && selected.option === recommended.option)
     return html`<p class="standing badge good">${view.notice ? 'Recommended for the saved answers' : 'Recommended'}</p>`;

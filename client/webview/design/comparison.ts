@@ -1,4 +1,4 @@
-/** The options side by side, and the verdict on each replication algorithm. Either lets the user pick an option. */
+/** Renders the cards that compare the options and the replication algorithms. Both have buttons to pick an option. */
 import { html, nothing, type TemplateResult } from 'lit';
 import { repeat } from 'lit/directives/repeat.js';
 import type { AlgorithmVerdict, ComparedOption } from '../../../design/evaluate/types';
@@ -50,7 +50,7 @@ export function algorithmCards(page: DecidedPage): TemplateResult {
   return html`<div class="cards">${page.evaluation.algorithms.map(card)}</div>`;
 }
 
-/** It stays a button once it is pressed, so that it keeps the focus. */
+/** Remains a button after it is pressed, so that keyboard focus is not lost. */
 function pickButton({ selected, evaluation, pick }: DecidedPage, option: string): TemplateResult {
   const isSelected = option === selected.option;
   const text = isSelected ? 'Picked' : 'Pick';

@@ -1,4 +1,4 @@
-/** The full evaluation, as the tabs behind the first screen. */
+/** Renders the full evaluation as the tabs that follow the Decision tab. */
 import { html, nothing, type TemplateResult } from 'lit';
 import { sidesOf } from '../../../design/evaluate/guarantee';
 import type { ConsistencyModel, Listing, Quorum } from '../../../design/evaluate/types';

@@ -1,4 +1,4 @@
-/** The field for the kind: a combo box that also searches keywords, which the list of the component library cannot. */
+/** The combo box for the use case (`kind`). It is custom because the component library's cannot search by keyword. */
 import { html, nothing, type TemplateResult } from 'lit';
 import { live } from 'lit/directives/live.js';
 import { kindQuestion } from '../../../design/decide/decide';

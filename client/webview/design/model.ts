@@ -1,13 +1,13 @@
-/** What the views of the design page get: its state, what follows from it, and its actions. */
+/** The state, derived data and actions that the design page passes to its views. */
 import type { Sources } from '../../../design/decide/project';
 import type { Answers } from '../../../design/decide/questions';
 import type { AnswerValue, Decision, Question, Recommendation, Situation } from '../../../design/decide/types';
 import type { Report } from '../../../design/show/report';
 import type { ToExtension } from '../messages';
 
-/** What is open or being typed. None of it changes the decision. */
+/** UI state, such as the open tab or half-typed input. It never affects the decision. */
 export interface ViewState {
-  /** How today's advice differs from the saved decision that was reopened. It goes once an answer or the option changes. */
+  /** Explains how the current recommendation differs from the reopened decision. Cleared when an answer or the option changes. */
   readonly notice?: string | undefined;
   /** Where and when the reopened decision was saved. It is cleared together with `notice`. */
   readonly saved?: string | undefined;
@@ -17,7 +17,7 @@ export interface ViewState {
   readonly file?: string | undefined;
   /** The question that the user opened, in place of the next one. */
   readonly opened?: Question | undefined;
-  /** The text of a number field that is not an answer yet. */
+  /** The text typed into a number field but not yet accepted as an answer. */
   readonly draft?: string | undefined;
   /** Set while the list of kinds is open. `query` is absent until the user types. */
   readonly search?: { readonly query?: string | undefined; readonly active: number } | undefined;
@@ -25,18 +25,18 @@ export interface ViewState {
 
 export interface Page {
   readonly decision: Decision;
-  /** The answers, with what is assumed where none was given. */
+  /** The user's answers, plus assumed values for unanswered questions. */
   readonly answers: Answers;
   readonly sources: Sources;
   readonly view: ViewState;
   /** The question that is shown with its choices. */
   readonly question: Question | undefined;
   setView(change: ViewState): void;
-  /** With `stay`, the question remains open. */
+  /** Records an answer and moves to the next question, unless `stay` is true. */
   answer(question: Question, value: AnswerValue, stay?: boolean): void;
   open(question: Question): void;
   name(text: string): void;
-  /** Shows this option. Picking the recommended one, or none, drops the pick. */
+  /** Selects an option to show. Passing the recommended option, or none, clears the user's selection. */
   pick(option?: string): void;
   /** Replaces several answers at once. */
   relax(answers: Situation): void;

@@ -1,4 +1,4 @@
-/** The design page where no option is sound: the requirements to relax, and what stands in the way of each option. */
+/** The view for when no option fits: lists the requirements that could be relaxed, and why each option fails. */
 import { html, type TemplateResult } from 'lit';
 import type { Considered, Relaxation } from '../../../design/decide/types';
 import { nothingFitsText, obstaclesTitle, relaxTitle } from '../../../design/show/answer';

@@ -31,7 +31,8 @@ export function runDesign(root: HTMLElement): void {
   const kept = isRecord(state) ? state : {};
   // A new page gets its answers once the extension has read the project.
   let isLoading = state === undefined;
-  // A page that was kept with answers format 1 may hold several classes. It shows the current one, and the others get a page each.
+  // State persisted in answers format 1 may hold several decisions, one per data class. Show the current one, and open a page for each of
+  // the others.
   const { situations } = readAnswers(kept.answers ?? {});
   let situation: Situation = situations[Number(kept.current)] ?? situations[0] ?? {};
   const otherClasses = situations.filter((one) => one !== situation);
@@ -42,7 +43,8 @@ export function runDesign(root: HTMLElement): void {
     saved: textOrNothing(kept.saved),
   };
   let project: ProjectView = { dependencies: [], files: [] };
-  // A page that returns from the background is usable before the project is read again, and must decide the same until then.
+  // Restore the answers derived from the project, so that a page returning from the background shows the same decision until the project is
+  // reread.
   let fromProject: Situation = readSituation(kept.fromProject ?? {}).situation;
   let projectRoot = textOrNothing(kept.root);
   let tabName: string | undefined;
@@ -113,7 +115,7 @@ export function runDesign(root: HTMLElement): void {
     );
   }
 
-  /** After an answer the keyboard continues at the next question, or at the answer when none is left. */
+  /** Focuses the open question, or the answer just given if no question is left. */
   function focusQuestion(answered: string): void {
     (root.querySelector<HTMLElement>('.question legend') ?? root.querySelector<HTMLElement>(`#answer-${answered}`))?.focus();
   }

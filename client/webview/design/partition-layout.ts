@@ -1,26 +1,26 @@
-/** How the selected design is cut in two for the picture: how many nodes are on each side, and what each side can do. */
+/** Lays out the partition diagram for the selected design: how many nodes are on each side, and what each side can do. */
 import { amountOf } from '../../../design/decide/questions';
 import type { Access, Guarantee } from '../../../design/decide/types';
 import { sideNames } from '../../../design/evaluate/guarantee';
 
 export interface Side {
   readonly name: string;
-  /** 0 where the side holds only the service. */
+  /** 0 if the side contains only the external service, such as a database. */
   readonly nodes: number;
   readonly access: Access | undefined;
 }
 
 export interface Cut {
-  /** What is drawn: `5 voters of 120 nodes, cut 3 | 2`. */
+  /** For example `5 voters of 120 nodes, cut 3 | 2`. */
   readonly caption: string;
-  /** One side where there is nothing to cut. The service, if any, is on the first. */
+  /** Two sides, or one for a single node without an external service. The service, if any, is on the first side. */
   readonly sides: readonly Side[];
 }
 
 export function cutOf(guarantee: Guarantee, nodes: number, voters: number | undefined): Cut {
   const { service, sides } = guarantee;
   const names = sideNames(guarantee);
-  // The voters of a service are not the user's nodes.
+  // Ignore the voter count of an external service: its voters are not the user's nodes.
   const voting = service === undefined ? voters : undefined;
   const count = Math.max(1, Math.round(voting ?? nodes));
   const subject =

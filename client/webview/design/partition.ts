@@ -1,4 +1,4 @@
-/** The selected design as nodes cut in two, with what each side reads and writes. */
+/** Draws the selected design under a partition, with whether each side can read and write. */
 import { html, nothing, svg, type TemplateResult } from 'lit';
 import type { Tone } from '../../../core/picture/look';
 import type { Access } from '../../../design/decide/types';
@@ -15,9 +15,8 @@ interface Point {
 const width = 280;
 const height = 104;
 const middle = { x: width / 2, y: height / 2 };
-/** A larger side is drawn as this many nodes around its count. */
+/** A side with more nodes is drawn as a ring of this many, with the real count in the centre. */
 const mostDrawn = 7;
-/** Where nothing says how many nodes there are. */
 const usualNodes = 3;
 
 export function partitionFigure({ selected, answers, evaluation }: DecidedPage): TemplateResult {
@@ -45,7 +44,7 @@ function drawing(sides: readonly Side[], service: string | undefined, connected:
   });
   const [left = [], right = []] = groups.map(({ points }) => points);
   const pairs = (from: readonly Point[], to: readonly Point[]) => from.flatMap((one) => to.map((other) => [one, other] as const));
-  // A side that is only summarised gets an outline: its nodes need not form a full mesh.
+  // Link only neighbours on a side too large to draw in full: its nodes need not form a full mesh.
   const links = groups.flatMap(({ points, nodes }) =>
     points.flatMap((one, index) => pairs([one], nodes > mostDrawn ? [points.at(index - 1) ?? one] : points.slice(index + 1))),
   );
@@ -70,7 +69,7 @@ function drawing(sides: readonly Side[], service: string | undefined, connected:
 function ring(count: number, centre: Point, halfWidth: number): readonly Point[] {
   if (count === 1) return [centre];
   const halfHeight = count === 2 ? 26 : 36;
-  // A triangle has more below its centre than above it.
+  // A triangle extends further above its centre than below, so shift it down.
   const top = count === 3 ? centre.y + halfHeight / 4 : centre.y;
   return Array.from({ length: count }, (_, index) => {
     const angle = (2 * Math.PI * index) / count;

@@ -1,4 +1,4 @@
-/** The side of the design page: the open question, the answers so far, and the questions that are not asked. */
+/** The design page's sidebar: the open question, the answers so far, and the remaining optional questions. */
 import { html, nothing, type TemplateResult } from 'lit';
 import { keyed } from 'lit/directives/keyed.js';
 import type { QuestionId } from '../../../design/decide/questions';
@@ -9,7 +9,7 @@ import { prose } from '../prose';
 import { kindField } from './kind-field';
 import type { Page } from './model';
 
-/** They describe the cluster, so the evaluation uses them for every kind. */
+/** Questions about the cluster itself, which the evaluation uses for every use case. */
 const clusterQuestions: readonly string[] = ['runs', 'network', 'nodes', 'regions'] satisfies QuestionId[];
 
 export function questionsView(page: Page): TemplateResult {
@@ -45,7 +45,7 @@ function answerButton(page: Page, question: Question): TemplateResult {
   </button>`;
 }
 
-/** What counts as the answer while the user gives none. */
+/** Returns the text of the assumed answer, or undefined if the user has answered or nothing is assumed. */
 function assumptionFor({ decision, answers }: Page, question: Question): string | undefined {
   const given = decision.situation[question.id];
   const value = question.id === 'partition' ? decision.capChoice?.answer : answers[question.id as QuestionId];

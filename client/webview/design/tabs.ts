@@ -8,10 +8,10 @@ export interface Tab {
 }
 
 interface TabGroup {
-  /** The class of the group, and the prefix of its element ids. */
+  /** The group's CSS class, and the prefix of its element ids. */
   readonly name: string;
   readonly label: string;
-  /** Without a tab of this id, the first is open. */
+  /** The id of the open tab. Falls back to the first tab. */
   readonly open: string | undefined;
   select(id: string): void;
 }

@@ -1,4 +1,6 @@
-/** The candidates between consistency and availability. Each has a row of its own, the best first, so labels cannot overlap. */
+/**
+ * Plots the shortlisted options on an axis from consistency to availability. Each gets its own row, best first, so labels cannot overlap.
+ */
 import { html, nothing, type TemplateResult } from 'lit';
 import { live } from 'lit/directives/live.js';
 import { repeat } from 'lit/directives/repeat.js';
@@ -37,7 +39,7 @@ function candidate({ decision, selected, recommended, pick }: DecidedPage, consi
   const isRecommended = !decision.nothingFits && option === recommended.option;
   const fit = ruledOut ? 'ruled out' : `${score} of 10${isRecommended ? ', recommended' : ''}`;
   const reason = why.replaceAll('`', '');
-  // The property, unlike a `style` attribute, is allowed by the content security policy.
+  // Set the `.style` property: the content security policy forbids a `style` attribute.
   return html`<label
     class="candidate ${ruledOut ? 'ruled-out' : ''} ${(position ?? 0) > 0.5 ? 'mirrored' : ''}"
     title="${capLabel(guarantee)}; ${fit}. ${reason}"

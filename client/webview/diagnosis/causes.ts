@@ -6,7 +6,10 @@ import { linkButton, listing } from '../parts';
 import { prose } from '../prose';
 import { commandView, type Page, placeLink, proseWithPlaceholders } from './parts';
 
-/** Of the input and of the project each. The rest is folded, so that the command stays in view. */
+/**
+ * How many observations to show from the input, and how many from the project. The rest is collapsed, so that the confirming command stays
+ * in view.
+ */
 const mostEvidence = 2;
 
 const tones: Readonly<Record<Likelihood, string>> = { certain: 'bad', likely: 'caution', possible: 'neutral' };

@@ -1,13 +1,15 @@
-/** Who sees whom: a ring of nodes or groups, or a matrix where a ring would be unreadable, and the same as a list. */
+/**
+ * Draws which nodes are connected: as a ring of nodes or groups, or as a matrix if there are too many. A text list repeats the information.
+ */
 import { html, nothing, svg, type TemplateResult } from 'lit';
 import { type Connections, connectionsOf, describeView, type Link, type LinkState, type NodeGroup } from '../../../doctor/connections';
 import type { NodeView } from '../../../doctor/diagnosis';
 import { nodeRadius, type Point, ringOf, shortNames, towards } from './layout';
 
 const mostInRing = 6;
-/** A larger matrix has room only for numbers. */
+/** A matrix with more rows is labelled with numbers only. */
 const mostNamedRows = 12;
-/** More entries than this are folded. */
+/** A longer node list starts collapsed. */
 const mostListed = 9;
 
 const legends: Readonly<Record<LinkState, string>> = {
@@ -65,11 +67,11 @@ function ringView(connections: Connections): TemplateResult {
     ${legendView(states.map((state) => [linkShape({ x: 1, y: 7 }, { x: 31, y: 7 }, state), legends[state]]))}`;
 }
 
-/** Each state has its own shape, so that colour only repeats it. */
+/** Draws a link. Each state has its own shape, so that colour is never the only cue. */
 function linkShape(start: Point, end: Point, state: Link['state']): TemplateResult {
   const angle = (Math.atan2(end.y - start.y, end.x - start.x) * 180) / Math.PI;
   const length = Math.hypot(end.x - start.x, end.y - start.y);
-  // Off the middle, where the diagonals of a ring cross.
+  // Place the cross off-centre, because a ring's diagonals intersect in the middle.
   const cross = length * (length > 60 ? 0.42 : 0.5);
   return svg`<g class="edge ${state}" transform="translate(${start.x} ${start.y}) rotate(${angle})">
     <line x2=${length} />

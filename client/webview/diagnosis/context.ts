@@ -1,4 +1,4 @@
-/** What stands beside the causes: how the nodes meet, the probe, and the steps of an investigation. */
+/** The diagnosis page's other sections: how the cluster forms, the probe, investigation steps, and open questions. */
 import { html, nothing, type TemplateResult } from 'lit';
 import type { Row } from '../../../core/project/formation/model';
 import type { DeploymentRows, Guide } from '../../../doctor/investigation';
@@ -62,7 +62,7 @@ export function unknownView(page: Page): TemplateResult | typeof nothing {
   const { unknown } = page.investigation.diagnosis;
   if (unknown.length === 0) return nothing;
   const item = (text: string) => {
-    // What the project's files leave open begins with its place.
+    // Entries about a project file start with `path:line: `, which becomes a link.
     const [lead = '', path, line] = /^([\w./-]+):(\d+): /.exec(text) ?? [];
     return html`<li>${proseWithPlaceholders(text.slice(lead.length))} ${path ? placeLink(page, { path, line: Number(line) }) : nothing}</li>`;
   };

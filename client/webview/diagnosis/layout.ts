@@ -1,4 +1,4 @@
-/** Geometry and labels of the drawing of who sees whom. */
+/** Geometry and labels for the node connectivity diagram. */
 
 export interface Point {
   readonly x: number;
@@ -8,7 +8,7 @@ export interface Point {
 export interface Ring {
   readonly width: number;
   readonly height: number;
-  /** `isAbove`: the label stands above the node, away from the links. */
+  /** The node positions. `isAbove` puts the label above the node, away from the links. */
   readonly places: readonly (Point & { readonly isAbove: boolean })[];
 }
 
@@ -25,7 +25,7 @@ export function ringOf(count: number): Ring {
     return { width, height: 20 + labelRoom, places: xs.map((x) => ({ x, y: 20, isAbove: false })) };
   }
   const [across, down] = [112, count <= 4 ? 70 : 90];
-  // With an even count, half a step keeps nodes off the sides, where a label would cover links.
+  // If the count is a multiple of 4, rotate by half a step, so that no node is at the far left or right, where its label would cover links.
   const start = count % 4 === 0 ? -0.5 : 0;
   const places = Array.from({ length: count }, (_, index) => {
     const angle = (2 * Math.PI * (index + start)) / count;

@@ -1,20 +1,20 @@
-/** What the diagnosis page and the extension say to each other. */
+/** Messages between the diagnosis page and the extension. */
 import type { Investigation } from '../../../doctor/investigation';
 import { isLine, isOpenPlace, type OpenPlace } from '../messages';
 
-/** An investigation, and where its links lead. The page keeps it over a reload of the window. */
+/** The diagnosis page's data: an investigation and its link targets. Persisted across window reloads. */
 export interface ShownInvestigation {
   readonly format: typeof shownFormat;
   readonly investigation: Investigation;
-  /** URI of the folder that its paths are relative to. */
+  /** The URI of the folder that the investigation's paths are relative to. */
   readonly root?: string;
-  /** Without a project: the URI of each path. */
+  /** Maps each path to its URI. Used instead of `root` if there is no project. */
   readonly files?: Readonly<Record<string, string>>;
-  /** URIs of the documents that were read, by the `file` of their evidence. A single one has the empty name. */
+  /** The URIs of the logs, keyed by the `file` name in the evidence. A single log has the key ''. */
   readonly logs?: Readonly<Record<string, string>>;
 }
 
-/** Raise it when `ShownInvestigation` changes: a page that was kept in another format is closed. */
+/** Increment when `ShownInvestigation` changes. A page persisted in another format is closed instead of restored. */
 export const shownFormat = 1;
 
 export type DiagnosisRequest =

@@ -1,4 +1,4 @@
-/** The page of a diagnosis or an investigation. It shows what the extension worked out, and keeps it over a reload. */
+/** Renders a diagnosis or an investigation that the extension has computed. */
 import { html, nothing, type TemplateResult } from 'lit';
 import { keyed } from 'lit/directives/keyed.js';
 import { type Likelihood, undecidedText } from '../../../doctor/diagnosis';
@@ -12,14 +12,14 @@ import { deploymentsView, guideView, probeView, unknownView } from './context';
 import { isShownInvestigation } from './messages';
 import type { Page } from './parts';
 
-/** The headline claims no more than the first cause does. */
+/** Hedges the headline according to the likelihood of the top cause. */
 const leads: Readonly<Record<Likelihood, string>> = { certain: '', likely: 'Most likely: ', possible: 'Possibly: ' };
 
 export function runDiagnosis(root: HTMLElement): void {
   runResultPage(root, {
     type: 'investigation',
     isShown: isShownInvestigation,
-    // Keyed, so that a new result does not inherit what was folded in the last one.
+    // Keyed, so that a new result does not inherit the previous one's expanded sections.
     view: (shown, ask) => keyed(shown, pageView({ ...shown, ask })),
     arrivesUnasked: false,
   });

@@ -1,4 +1,4 @@
-/** Small pieces that the views of the diagnosis page share. Every text becomes a text node. */
+/** Components shared by the views of the diagnosis page. Strings are rendered as text, never as HTML. */
 import { html, type TemplateResult } from 'lit';
 import { splitAtPlaceholders } from '../../../doctor/placeholders';
 import type { ToExtension } from '../messages';
@@ -17,7 +17,7 @@ export function placeLink(page: Page, { path, line }: { readonly path: string; r
     : linkButton(page, text, { type: 'open-place', path, line });
 }
 
-/** As `prose`, with the placeholders in its code marked. */
+/** Like `prose`, but also wraps the placeholders inside code spans in `<var>`. */
 export function proseWithPlaceholders(text: string): readonly unknown[] {
   return inEditor(text)
     .split('`')

@@ -1,22 +1,22 @@
-/** What the drill page and the extension say to each other. */
+/** Messages between the drill page and the extension. */
 import type { Picture } from '../../../core/picture/types';
 import { isOpenPlace, type OpenPlace } from '../messages';
 
 export type { Picture };
 
-/** The page keeps it over a reload of the window. */
+/** The drill page's data. Persisted across window reloads. */
 export interface ShownDrill {
   readonly format: typeof shownFormat;
   /** URI of the project's folder. */
   readonly root: string;
-  /** The id of its item in the Testing view. Empty for a saved history without a drill file. */
+  /** The id of the drill's item in the Testing view. Empty for a saved history without a drill file. */
   readonly item: string;
   readonly picture: Picture;
-  /** Why this is not the picture of the drill's last run. */
+  /** Set if the page shows an older run. Explains why the latest run did not replace it. */
   readonly outdated?: string;
 }
 
-/** Raise it when `ShownDrill` changes: a page that was kept in another format is closed. */
+/** Increment when `ShownDrill` changes. A page persisted in another format is closed instead of restored. */
 export const shownFormat = 2;
 
 export type DrillRequest =

@@ -33,7 +33,7 @@ export function runDrill(root: HTMLElement): void {
   });
 }
 
-/** `core/picture` escapes every text of the drill. */
+/** `unsafeHTML` is safe here, because `core/picture` escapes all text from the drill. */
 function pageView(
   { picture, item, outdated }: ShownDrill,
   ask: (request: DrillRequest) => void,

@@ -1,4 +1,4 @@
-/** What the race page and the extension say to each other. */
+/** Messages between the race page and the extension. */
 import type { Place } from '../../../core/picture/types';
 import type { RaceFile } from '../../../core/workspace/protocol';
 import { isOpenPlace, type OpenPlace } from '../messages';
@@ -8,14 +8,14 @@ export interface Step extends Partial<Place> {
   readonly node: string;
   readonly label: string;
   readonly process?: string;
-  /** No operation: the process of the first run dies here. */
+  /** Marks the point at which the first attempt's process is killed, rather than an operation. */
   readonly dies?: true;
-  /** Of a test on two nodes: what the step does to the store, or that both nodes restart here. */
+  /** Two-node tests only: `role` is the step's access to the store, and `isRestart` marks a restart of both nodes. */
   readonly role?: 'write' | 'read';
   readonly isRestart?: boolean;
 }
 
-/** A failure of `--format json`, at the read that went stale, or else at the write. See docs/formats.md. */
+/** A race failure as in `--format json`, located at the stale read, or else at the write. See docs/formats.md. */
 export interface Failure extends Place {
   readonly rule: string;
   readonly severity?: string;
@@ -30,10 +30,13 @@ export interface Failure extends Place {
   readonly differences: readonly string[];
   readonly raceFile?: RaceFile;
   readonly remedy?: string;
-  /** Of a finding: those of the linter that it confirms, and the other places at which its cause fails. */
+  /**
+   * Set once the failure is reported as a finding: `confirms` lists the lint findings that it confirms, and `sameCause` other failures with
+   * the same cause.
+   */
   readonly confirms?: readonly (Place & { readonly rule: string })[];
   readonly sameCause?: readonly Place[];
-  /** Of a test on two nodes. */
+  /** Two-node tests only: the store that the failure is about. */
   readonly store?: {
     readonly name: string;
     readonly declared?: Place;
@@ -42,16 +45,16 @@ export interface Failure extends Place {
   };
 }
 
-/** What *Find a fix* has found. See docs/formats.md. */
+/** The result of *Find a fix*. See docs/formats.md. */
 export interface Fix {
   readonly title?: string;
   readonly caveats?: readonly string[];
-  /** What was run. */
+  /** Describes the runs that proved the fix. */
   readonly proof?: string;
-  /** Only of a proven edit. `before` is null for a new file. */
+  /** The changed files, present only for a proven fix. `before` is null for a new file. */
   readonly files?: readonly { readonly path: string; readonly before: string | null; readonly after: string }[];
   readonly applied?: boolean;
-  /** An edit that ends the race and is not proven, at the place of the code or the test that says why. */
+  /** A candidate that removes the race but could not be proven. Its location is the code or test that `reason` refers to. */
   readonly withheld?: Place & {
     readonly title: string;
     readonly verdict: string;
@@ -70,34 +73,34 @@ export interface Fix {
 export interface Outcome {
   readonly status: 'passed' | 'survived' | 'skipped' | 'inconclusive' | 'not-run';
   readonly reason?: string;
-  /** In place of the usual sentence for the status. */
+  /** Overrides the default message for the status. */
   readonly verdict?: string;
-  /** What was tried in this scenario, and what the whole run did and did not cover. */
+  /** `tried` describes this scenario's runs; `coverage` describes what the whole run did and did not cover. */
   readonly tried: readonly string[];
   readonly coverage: readonly string[];
 }
 
-/** The page keeps it over a reload of the window. */
+/** The race page's data. Persisted across window reloads. */
 export interface ShownRace {
   readonly format: typeof shownFormat;
   /** URI of the project's folder. */
   readonly root: string;
-  /** The id of its item in the Testing view. */
+  /** The id of the scenario's item in the Testing view. */
   readonly item: string;
   readonly scenario: Partial<Place> & { readonly name: string; readonly notes: readonly string[] };
-  /** One of the two. */
+  /** Either `failure` or `outcome` is set. */
   readonly failure?: Failure;
   readonly outcome?: Outcome;
   readonly fix?: Fix;
-  /** The scenario is a whole race of a race file, so there is nothing to save. */
+  /** True if there is no race file to save: the scenario is already a whole race in one, or is a two-node test. */
   readonly isSaved: boolean;
-  /** It is no race: the scenario is a test with its steps on two nodes. */
+  /** Set if the scenario is not a race, but a test whose steps ran on two nodes. */
   readonly isTwoNodes?: true;
-  /** Why this is not the result of the scenario's last run. */
+  /** Set if the page shows an older run. Explains why the latest run did not replace it. */
   readonly outdated?: string;
 }
 
-/** Raise it when `ShownRace` changes: a page that was kept in another format is closed. */
+/** Increment when `ShownRace` changes. A page persisted in another format is closed instead of restored. */
 export const shownFormat = 2;
 
 const buttons = ['save-race', 'run-race', 'explain-race', 'find-fix', 'preview-fix', 'design-store', 'verify-fix'] as const;

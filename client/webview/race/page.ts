@@ -1,4 +1,7 @@
-/** The page of a race: the steps of a failure side by side and what they left, or what a later run covered. Every text becomes a text node. */
+/**
+ * Renders a race: a failure's interleaved steps and resulting differences, or the coverage of a run without one. Strings are rendered as
+ * text, never as HTML.
+ */
 import { html, nothing, type TemplateResult } from 'lit';
 import type { Place } from '../../../core/picture/types';
 import { callName, idleRetry } from '../../../core/text/race-calls';
@@ -101,7 +104,7 @@ function placesLine<Item extends Place>(page: Page, lead: string, places: readon
   return html`<p>${lead} ${places.map((place, index) => html`${index > 0 ? ', ' : ''}${before(place)}${placeLink(page, place)}`)}</p>`;
 }
 
-/** A proven edit, or else the remedy in words. */
+/** Renders the proven fix, or else advice. */
 function fixView(page: Page, failure: Failure): TemplateResult | typeof nothing {
   const { fix, ask } = page;
   const remedy = fix?.remedy ?? failure.remedy;
@@ -158,7 +161,7 @@ function stepsView(page: Page, failure: Failure): TemplateResult {
   </table>`;
 }
 
-/** By the index of a step. The stale read is that of the call which writes last. */
+/** Returns labels such as "Goes stale" and "The write", by step index. The stale read belongs to the call that writes last. */
 function marksOf({ steps, write, isRetry, store, ...place }: Failure): ReadonlyMap<number, string> {
   if (store) return new Map(steps.flatMap(({ role }, index) => (role ? [[index, `The ${role}`]] : [])));
   const lastAt = ({ path, line }: Place, fits: (step: Step, index: number) => boolean = () => true) =>

@@ -1,14 +1,14 @@
-/** The cluster while it is cut and after it has healed, as SVG without scripts. The wizard's style sheet has the classes. */
+/** Draws the cluster during a partition and after healing, as static SVG. The CSS classes are in design/figures.css. */
 
 interface Point {
   readonly x: number;
   readonly y: number;
 }
 
-/** Of each of the three columns. */
+/** The width of each of the three columns. */
 const width = 250;
 const height = 96;
-/** A larger group is drawn as this many nodes around its count. */
+/** A group with more nodes is drawn as a ring of this many, with the real count in the centre. */
 const mostDrawn = 7;
 
 export function cutDrawing([larger, smaller]: readonly [number, number]): string {
@@ -25,7 +25,7 @@ const wire = (from: Point, to: Point, kind = 'wire'): string =>
 
 function group(nodes: number, column: number): { readonly points: readonly Point[]; readonly svg: string } {
   const count = Math.min(nodes, mostDrawn);
-  // A triangle has more above its centre than below it.
+  // A triangle extends further above its centre than below, so shift it down.
   const [x, y] = [(column + 0.5) * width, height / 2 + (count === 3 ? 8 : 0)];
   const radius = count === 1 ? 0 : count === 2 ? 24 : 33;
   const points = Array.from({ length: count }, (_, index) => {

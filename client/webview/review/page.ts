@@ -1,4 +1,7 @@
-/** The review of a cluster as a page without scripts: the verdict and what to do first, the evidence folded last. Places and rules are links that run commands. */
+/**
+ * Renders the cluster review as static HTML: the verdict and top actions first, the collapsed evidence last. Locations and rules are
+ * `command:` links.
+ */
 
 import type { Severity } from '../../../core/lint/rule';
 import { heading, lookStyle, pageDocument, prose, sign } from '../../../core/picture/look';
@@ -21,7 +24,10 @@ export interface ReviewCommands {
   readonly copy: string;
 }
 
-/** The whole page; `uriOf` makes the URI of a path of the project. `nonce` is new for every page: nothing but the style sheet is allowed. */
+/**
+ * Returns the HTML document. `uriOf` converts a project path to a URI. `nonce` must be fresh: the content security policy allows only the
+ * style sheet that has it.
+ */
 export function reviewPage(
   { title, verdict, actions, cut, answers, deployments = [], evidence }: ReviewDocument,
   { nonce, commands, uriOf }: { readonly nonce: string; readonly commands: ReviewCommands; readonly uriOf: (path: string) => string },
@@ -29,7 +35,7 @@ export function reviewPage(
   const place = ({ path, line }: Spot): string => link(commands.open, [uriOf(path), line], `${path}:${line}`);
   const point = ({ items, ...rest }: Point): string => {
     if (!items) return `<li>${statement(rest)}</li>`;
-    // Links do not go into the summary of a fold.
+    // Keep source links out of the `<summary>` element.
     const [before, label] = rest.at ? [statement(rest), 'How to check'] : ['', prose(rest.text)];
     return `<li>${before}<details class="more"><summary>${label}</summary>${list(items)}</details></li>`;
   };
@@ -39,7 +45,8 @@ export function reviewPage(
     }`;
   const list = (points: readonly Point[]): string => (points.length === 0 ? '' : `<ul>${points.map(point).join('')}</ul>`);
   const shortPlace = ({ path, line }: Spot): string => link(commands.open, [uriOf(path), line], `${path.split('/').at(-1)}:${line}`, path);
-  // The extension installs no `netsplit` command, and the other commands are for a shell in production.
+  // `netsplit drill` becomes a link to the editor's command, because the extension does not install the CLI. Other commands are for a
+  // production shell, and get a Copy link.
   const runnable = (command: string): string =>
     command.startsWith('netsplit drill')
       ? `<span class="run">${link(commands.drill, [], 'Drill the Application')}</span>`
@@ -93,7 +100,7 @@ export function reviewPage(
 
 const tones: Readonly<Record<Severity, string>> = { error: 'bad', warning: 'caution', info: 'info', hint: 'neutral' };
 
-/** Places that are listed one by one. */
+/** Further locations are collapsed behind "N more". */
 const mostPlaces = 3;
 
 function places(at: readonly Spot[], place: (spot: Spot) => string, most = mostPlaces): string {
@@ -108,7 +115,7 @@ function link(command: string, args: readonly unknown[], text: string, tip?: str
   return `<a${tip ? ` title="${escaped(tip)}"` : ''} href="command:${command}?${escaped(encodeURIComponent(JSON.stringify(args)))}">${escaped(text)}</a>`;
 }
 
-/** The cells are HTML, and `id` is that of its heading. */
+/** `rows` contains HTML. `id` is the id of the heading that labels the table. */
 function table(id: string, head: readonly string[], rows: readonly (readonly string[])[]): string {
   const cells = ([first = '', ...others]: readonly string[]): string =>
     `<th scope="row">${first}</th>${others.map((cell, index) => `<td data-label="${escaped(head[index + 1] ?? '')}">${cell}</td>`).join('')}`;

@@ -8,7 +8,7 @@ import type { Frame, NodeName, NodeView, Scenario, Step } from '../../../design/
 
 export interface Controls {
   readonly scenario: Scenario;
-  /** The instant that is looked at, in milliseconds from the start of the run. */
+  /** The playback position, in milliseconds from the start of the run. */
   readonly at: number;
   readonly frame: Frame;
   /** Whether links are cut and healed one direction at a time. */
@@ -17,7 +17,7 @@ export interface Controls {
   setOneWay(on: boolean): void;
 }
 
-/** One direction at a time, clicks go from open to one direction, to the other, and to open again. */
+/** Toggles the clicked link. In one-way mode, clicks cycle through: open, a→b cut, b→a cut, open. */
 export function clickLink(event: Event, controls: Controls): void {
   const [a, b] = (event.target as Element).closest('[data-link]')?.getAttribute('data-link')?.split(' ') ?? [];
   if (a === undefined || b === undefined) return;
@@ -26,7 +26,7 @@ export function clickLink(event: Event, controls: Controls): void {
   setLink(controls, a, b, wasOpen, oneWay ? !wasOpen && !isBlocked(frame, b, a) : wasOpen);
 }
 
-/** Leaves the directions from `a` to `b` and back blocked as given. */
+/** Adds the steps after which a→b is blocked if `forward`, and b→a if `backward`. */
 function setLink({ at, add, frame }: Controls, a: NodeName, b: NodeName, forward: boolean, backward: boolean): void {
   const heal: Step = { at, do: 'heal', link: [a, b] };
   if (forward === backward) add(forward ? { at, do: 'cut', link: [a, b] } : heal);

@@ -1,4 +1,4 @@
-/** The partition simulator: a drawing in which links are cut with a click, tables that say and do the same, and what the run shows. */
+/** The partition simulator's page: a cluster diagram with clickable links, equivalent tables, a timeline and the verdict. */
 import { html, nothing, render, type TemplateResult } from 'lit';
 import { keyed } from 'lit/directives/keyed.js';
 import { seconds } from '../../../core/text/words';
@@ -20,10 +20,9 @@ import { eyebrow, sign, title } from '../parts';
 import { prose } from '../prose';
 import { type Controls, clickLink, clocksTable, linksTable, nodesTable } from './controls';
 
-/** How long each frame stays when it plays, in milliseconds. */
 const pace = 700;
 
-/** When everybody has noticed the partition, and clients of both sides have asked. */
+/** The default playback position. By then all nodes have detected the partition, and clients on both sides have sent requests. */
 const telling = 4750;
 
 interface Page extends Controls {
@@ -67,7 +66,7 @@ export function runSimulator(root: HTMLElement): void {
     look(from ?? Math.max(telling, trace.clashes[0]?.from ?? 0));
   }
 
-  /** Adds steps after what already happens at this instant. */
+  /** Inserts steps at the playback position, after any existing steps at that time. */
   function add(...added: readonly Step[]): void {
     const steps = [...scenario.steps.filter((one) => one.at <= at), ...added, ...scenario.steps.filter((one) => one.at > at)];
     const until = scenario.until && Math.min(longestRun, Math.max(scenario.until, endAfter(added)));
@@ -153,7 +152,7 @@ function view(page: Page): TemplateResult {
   </main>`;
 }
 
-/** In the list of stories: the one that comes with the way. */
+/** The dropdown id for the selected design's default fault sequence. */
 const ownStory = 'own';
 
 function controls({ scenario, begin }: Page): TemplateResult {
@@ -161,7 +160,7 @@ function controls({ scenario, begin }: Page): TemplateResult {
   const isFile = kind === fileKind;
   const waysOf = (one: string): readonly string[] => Object.keys(ways).filter((id) => ways[id]?.kinds.includes(one));
   const kindChoices = Object.entries(kinds).map(([id, { guarantee }]) => ({ id, text: kindTitle(id), detail: guarantee }));
-  // A list must be there before its value, so each is made anew when its entries change.
+  // A dropdown needs its options before its value is set, so `keyed` recreates it when the options change.
   return html`<div class="controls">
     ${keyed(
       isFile && titleOf(scenario),
@@ -208,7 +207,7 @@ function controls({ scenario, begin }: Page): TemplateResult {
   <p class="story">${prose(descriptionOf(scenario))}</p>`;
 }
 
-/** Held and broken differ by a sign, and by the word. */
+/** Renders whether the guarantee held, using an icon and words as well as colour. */
 function verdictView(verdict: Verdict): TemplateResult {
   const { state, text, service, twoOwners } = verdict;
   const tone = twoOwners ? 'neutral' : ({ kept: 'good', broken: 'bad', open: 'neutral' } as const)[state];
@@ -218,7 +217,7 @@ function verdictView(verdict: Verdict): TemplateResult {
   </section>`;
 }
 
-/** As `.page` in look.css. */
+/** Must match `.page` in look.css. */
 const [pageWidth, pageMargin] = [1200, 20];
 
 function timeline({ scenario, trace, at, look }: Page): TemplateResult {
@@ -238,10 +237,10 @@ function timeline({ scenario, trace, at, look }: Page): TemplateResult {
   </div>`;
 }
 
-/** So many fit beside the drawing. */
+/** As many as fit beside the diagram. */
 const mostRequests = 6;
 
-/** What clients asked, and were told: numbers as in the timeline. */
+/** Lists the last client requests and their replies, numbered as in the timeline. */
 function requestsView({ trace: { operations }, at }: Page): TemplateResult {
   return html`<ul class="plain requests" aria-label="Requests">
     ${operations
@@ -255,7 +254,7 @@ function requestsView({ trace: { operations }, at }: Page): TemplateResult {
 
 const drawings = new Map<string, { readonly text: string; readonly node: Node }>();
 
-/** A drawing as a node; the one under the same key is kept while its text is the same. */
+/** Parses SVG text into a DOM node, cached per `key` until the text changes. */
 function drawing(text: string, key: string): Node {
   const kept = drawings.get(key);
   if (kept?.text === text) return kept.node;

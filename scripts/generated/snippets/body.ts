@@ -1,7 +1,7 @@
 /** Turns Elixir with named tab stops into the body of a VS Code snippet. */
 import { moduleFromPath, withNamesFromPath } from '../../../design/code/snippet-names';
 
-/** `CreateOrders`, from `priv/repo/migrations/20300101120000_create_orders.exs`. */
+/** A snippet transform that derives `CreateOrders` from `priv/repo/migrations/20300101120000_create_orders.exs`. */
 const migrationFromPath = `\${RELATIVE_FILEPATH/^(?:.*[\\/\\\\])?\\d*_?|([^_.]+)(?:_|\\.exs$|$)/\${1:/capitalize}/g}`;
 
 const defaults: Readonly<Record<string, string>> = { module: moduleFromPath, migration: migrationFromPath };

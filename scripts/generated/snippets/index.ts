@@ -8,7 +8,7 @@ import type { Draft } from './draft';
 import { sourceDrafts } from './sources';
 import { templateDrafts } from './templates';
 
-/** By title, which VS Code shows beside the prefix. */
+/** Keyed by title, which VS Code shows beside the prefix. */
 export type Snippets = Readonly<Record<string, Snippet>>;
 
 /** All snippets, sorted by prefix. A file in snippets/source replaces the template with the same prefix. */

@@ -4,7 +4,7 @@ import path from 'node:path';
 import type { Draft } from './draft';
 import { templateCode } from './templates';
 
-/** One snippet for each file. Its name is the prefix. */
+/** Reads one snippet from each file. The file name is the snippet's prefix. */
 export function sourceDrafts(root: string): readonly Draft[] {
   return readdirSync(path.join(root, 'snippets/source'))
     .filter((file) => file.endsWith('.snippet'))

@@ -6,7 +6,7 @@ import { recipes } from '../../../design/code/recipes';
 import { root as repository } from '../../root';
 import type { Draft } from './draft';
 
-/** What the completion list shows beside the prefix of each template. */
+/** The title of each template's snippet, by prefix. */
 const titles: Readonly<Record<string, string>> = JSON.parse(
   readFileSync(path.join(repository, 'snippets/source/template-titles.json'), 'utf8'),
 );
@@ -49,7 +49,7 @@ export function templateCode(root: string, file: string): string {
   if (peerClusterImport.test(text)) {
     const test = text
       .replace(peerClusterImport, '')
-      // Here the helper follows the test, so it cannot be called while the test compiles.
+      // Drop the `@moduletag`: in the snippet, PeerCluster is defined after the test, so it is unavailable at the test's compile time.
       .replace(/^ *@moduletag skip: PeerCluster\.unavailable.*\n/m, '')
       .replace('alias MyApp.{PeerCluster, Thing}', 'alias MyApp.PeerCluster\n  alias MyApp.Thing, as: Subject')
       .replace(/(?<![\w.])Thing\b/g, 'Subject');
@@ -63,11 +63,14 @@ export function templateCode(root: string, file: string): string {
   return included.size > 1 ? withTabStops([...included].join('\n'), 'MyApp.Thing') : withTabStops(text, own);
 }
 
-/** `own`, and the modules below it, are named after the file. Each other sample name is a tab stop of its own. */
+/**
+ * Replaces sample names with tab stops. The module `own` and its submodules take their name from the file; each other name gets its own tab
+ * stop.
+ */
 function withTabStops(code: string, own: string | undefined): string {
   return code.replace(/MyApp(?:\.[A-Z]\w*)*|my[_-]app|(?<![A-Za-z])thing(?![a-z])/g, (name) => {
     if (own && `${name}.`.startsWith(`${own}.`)) return `\${module}${name.slice(own.length)}`;
-    // `MyApp.Thing.Raft` follows `MyApp.Thing` when the user renames that.
+    // Share the prefix's tab stop, so that renaming `MyApp.Thing` also renames `MyApp.Thing.Raft`.
     const [stop = name] = /^MyApp\.(?:Thing|Repo)\b/.exec(name) ?? [];
     return `\${${stop.replaceAll('.', '_').replace('-', '__')}:${stop}}${name.slice(stop.length)}`;
   });
@@ -91,7 +94,7 @@ function uses(recipe: Recipe, text: string): boolean {
   return recipe.pieces.some(([, template]) => template === text);
 }
 
-/** The most general recipe with this template. Those of the option that its folder is named after come first. */
+/** Returns the most general recipe that uses this template, preferring the option that the template's folder is named after. */
 function recipeOf(file: string, text: string): Recipe | undefined {
   const options = Object.entries(recipes);
   return [...options.filter(([option]) => option === path.dirname(file)), ...options]
@@ -100,7 +103,7 @@ function recipeOf(file: string, text: string): Recipe | undefined {
     .find((recipe) => uses(recipe, text));
 }
 
-/** `postgres-lock/lock.ex` is `postgres-lock`. */
+/** Derives a snippet prefix from a path, dropping a repeated last word: `postgres-lock/lock.ex` gives `postgres-lock`. */
 function prefixOf(file: string): string {
   return file
     .replace(/\.exs?$/, '')

@@ -1,4 +1,7 @@
-/** Mistakes in `.netsplit.json`, published also to a client that pulls: it pulls for Elixir, and this file need not even be open. */
+/**
+ * Publishes errors in `.netsplit.json`. They are pushed even to clients that pull diagnostics, which do not pull for this file and may not
+ * have it open.
+ */
 import { findNodeAtLocation, parseTree } from 'jsonc-parser';
 import type { Connection } from 'vscode-languageserver';
 import type { ConfigurationError } from '../../../core/lint/configuration';
@@ -10,7 +13,7 @@ import { guard } from '../protocol/logged-failures';
 import { uriOf } from '../protocol/uris';
 
 export function createConfigurationErrors(connection: Connection, files: Files) {
-  /** By file, as JSON. */
+  /** The diagnostics last published for each file, as JSON, to avoid resending them. */
   const published = new Map<string, string>();
 
   function publish(file: string, read: ConfigurationFile | undefined): void {

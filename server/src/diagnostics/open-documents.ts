@@ -1,4 +1,4 @@
-/** Keeps the client's diagnostics those of the newest texts: pulled by the clients that can, else published. */
+/** Keeps the diagnostics of open documents up to date: by pull if the client supports it, otherwise by publishing. */
 import type { DocumentDiagnosticParams, DocumentDiagnosticReport } from 'vscode-languageserver';
 import type { TextDocument } from 'vscode-languageserver-textdocument';
 import type { BaselineParams } from '../../../core/workspace/protocol';
@@ -8,13 +8,13 @@ import type { Settings } from '../protocol/settings';
 import { createReports } from './result-ids';
 import { createWorkspaceDiagnostics, type WorkspaceDiagnostics, type WorkspaceOptions } from './workspace';
 
-/** Milliseconds without a change after which a document is published: a burst of changes is linted once. */
+/** The delay before linting a changed document, so that a burst of changes is linted once. */
 const pause = 100;
 
 /** Milliseconds without a change after which the other open documents are linted again. */
 const longPause = 500;
 
-/** Characters from which a document gets a quick answer while it is typed in, and the full one when typing pauses. */
+/** A document with more characters gets a quick lint during typing, and a full one when typing pauses. */
 const longText = 30_000;
 
 export interface Diagnostics {
@@ -24,11 +24,11 @@ export interface Diagnostics {
   changed(document: TextDocument): void;
   saved(document: TextDocument): void;
   closed(document: TextDocument): void;
-  /** Something beside the documents has changed that findings depend on. */
+  /** Relints everything, after a change outside the open documents that can affect findings. */
   refresh(): void;
-  /** Like `refresh`, for an unsaved change: files that are not open wait for the save. */
+  /** Like `refresh`, but only for open documents. Used for unsaved changes. */
   refreshOpen(): void;
-  /** Ends what waits. */
+  /** Cancels the timers and releases pending requests. */
   stop(): void;
 }
 
@@ -41,7 +41,7 @@ export function createDiagnostics(options: DiagnosticsOptions): Diagnostics {
   const { connection, support, documents, diagnose, settingsOf } = options;
   const reports = createReports();
   const workspace = createWorkspaceDiagnostics(options, reports);
-  /** Versions as opened or saved. */
+  /** The version of each document when it was last opened or saved. */
   const clean = new Map<string, number>();
   const timers = new Map<string, ReturnType<typeof setTimeout>>();
   let refreshing: ReturnType<typeof setTimeout> | undefined;
@@ -52,7 +52,7 @@ export function createDiagnostics(options: DiagnosticsOptions): Diagnostics {
 
   const isDirty = (document: TextDocument): boolean => clean.get(document.uri) !== document.version;
 
-  /** The documents whose last answer was a quick one. */
+  /** The documents whose last lint was a quick one, and which still need a full one. */
   const hurried = new WeakSet<TextDocument>();
 
   function effortFor(document: TextDocument): 'quick' | undefined {
@@ -85,15 +85,15 @@ export function createDiagnostics(options: DiagnosticsOptions): Diagnostics {
       },
       effortFor(document),
     );
-    // A change that came meanwhile has scheduled the next one.
+    // Drop a stale result: the change that outdated it has already scheduled another lint.
     if (documents.get(uri)?.version === version) await connection.sendDiagnostics({ uri, version, diagnostics: [...diagnostics] });
   }
 
-  /** The document that was opened or changed last: somebody looks at it. */
+  /** The URI of the document last opened or changed, which the user is probably viewing. */
   let current: string | undefined;
   const turns: { readonly uri: string; start(): void }[] = [];
 
-  /** Resolves when a document may be linted: after the messages that have come meanwhile, and after the document that somebody looks at. */
+  /** Resolves when the document may be linted. Pending messages are handled first, and the `current` document jumps the queue. */
   function turnOf(uri: string): Promise<void> {
     return new Promise((start) => {
       if (turns.push({ uri, start }) === 1) setTimeout(nextTurn);
@@ -130,7 +130,7 @@ export function createDiagnostics(options: DiagnosticsOptions): Diagnostics {
     else if (support.refresh) guard(connection, 'Asking the client to refresh its diagnostics', connection.languages.diagnostics.refresh());
   }
 
-  /** An edit reaches the open documents only. Linting all files takes seconds in a large project, so that waits for the save. */
+  /** Relints the open documents after an edit. Closed files wait for the save, because linting them takes seconds in a large project. */
   async function spread(document: TextDocument): Promise<void> {
     if ((await settingsOf(document.uri)).run === 'onSave') return;
     if (hurried.has(document)) lintOpenDocuments();

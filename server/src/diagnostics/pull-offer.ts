@@ -1,4 +1,7 @@
-/** Offers the client to pull diagnostics, those of the workspace only while they are wanted: what is offered is asked for again and again. */
+/**
+ * Registers the pull diagnostics capability. Workspace diagnostics are advertised only while they are wanted, because clients poll them
+ * continuously.
+ */
 import { type Connection, type Disposable, DocumentDiagnosticRequest } from 'vscode-languageserver';
 import { lintedDocuments } from '../../../core/workspace/protocol';
 
@@ -6,7 +9,7 @@ export function pullOptions(workspaceDiagnostics: boolean) {
   return { identifier: 'netsplit', interFileDependencies: true, workspaceDiagnostics };
 }
 
-/** Returns what brings the offer up to date. */
+/** Returns a function that updates the registration if the result of `wantsWorkspace` has changed. */
 export function createPullOffer(connection: Connection, wantsWorkspace: () => Promise<boolean>): () => Promise<void> {
   let offered: { readonly workspace: boolean; readonly registration: Disposable } | undefined;
   let offering: Promise<void> = Promise.resolve();

@@ -1,4 +1,4 @@
-/** Diagnostics as reports with result ids: a client that has the same ones already is told so instead of being sent them. */
+/** Assigns result ids to diagnostic reports, so that a client that already has the same diagnostics gets an "unchanged" report. */
 import {
   type Diagnostic,
   DocumentDiagnosticReportKind,
@@ -9,9 +9,9 @@ import {
 export type Report = FullDocumentDiagnosticReport | UnchangedDocumentDiagnosticReport;
 
 export interface Reports {
-  /** The report of a document with these diagnostics, for a client that holds the report `previous`. */
+  /** Records the diagnostics and returns their report. It is "unchanged" if `previous`, the client's result id, is still current. */
   of(uri: string, diagnostics: readonly Diagnostic[], previous: string | undefined): Report;
-  /** The last report again. */
+  /** Like `of`, for the diagnostics last recorded. Undefined if there are none. */
   last(uri: string, previous: string | undefined): Report | undefined;
   hasFindings(uri: string): boolean;
   forget(uri: string): void;
@@ -19,7 +19,7 @@ export interface Reports {
 
 export function createReports(): Reports {
   const sent = new Map<string, { readonly resultId: string; readonly diagnostics: readonly Diagnostic[]; readonly json: string }>();
-  // A client may still hold a report of the server that this one replaces.
+  // Makes result ids unique across restarts: the client may still hold one from the previous server.
   const epoch = Date.now().toString(36);
   let count = 0;
 

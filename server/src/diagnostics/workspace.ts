@@ -22,16 +22,16 @@ import { guard } from '../protocol/logged-failures';
 import { placeOf } from '../protocol/uris';
 import type { Reports } from './result-ids';
 
-/** Reports of the workspace that are sent at once. */
+/** The number of file reports in one partial result. */
 const batch = 20;
 
-/** Milliseconds after which the user is told that the workspace is being linted. */
+/** A workspace scan shows its progress once it has run this long. */
 const unnoticed = 500;
 
-/** Milliseconds after which linting the workspace ends, until something changes. */
+/** A workspace scan stops after this long, and restarts only when something changes. */
 const longest = 60_000;
 
-/** Milliseconds after which messages such as a cancellation get in between two files. */
+/** How often a scan yields to the event loop between files, so that messages such as a cancellation are handled. */
 const turn = 20;
 
 export interface WorkspaceDiagnostics {
@@ -40,11 +40,11 @@ export interface WorkspaceDiagnostics {
     token: CancellationToken,
     progress: ResultProgressReporter<WorkspaceDiagnosticReportPartialResult> | undefined,
   ): Promise<WorkspaceDiagnosticReport>;
-  /** Lints the files again, with the next pull. */
+  /** Forces a rescan on the next pull, and resolves with its summary. */
   next(token: CancellationToken): Promise<WorkspaceSummary>;
-  /** Something has changed that findings depend on. */
+  /** Marks the results as stale, and wakes any waiting pull. */
   touched(): void;
-  /** Ends what waits. */
+  /** Releases all pending requests. */
   stop(): void;
 }
 
@@ -52,12 +52,12 @@ export interface WorkspaceOptions {
   readonly connection: Connection;
   readonly documents: TextDocuments<TextDocument>;
   readonly files: Files;
-  /** The diagnostics of a text at a place; `complete`: its project is waited for. */
+  /** Lints `text` as the content of `uri`. With the effort `complete`, waits for the project to load. */
   diagnose(uri: string, text: () => string, effort?: 'complete' | 'quick', includeBaseline?: boolean): Promise<readonly Diagnostic[]>;
   readonly workspaceFiles: WorkspaceFiles;
 }
 
-/** One way through the files of the workspace. */
+/** The state of one pass over the workspace's files. */
 interface Scan {
   readonly token: CancellationToken;
   /** Resolves when the token is cancelled. */
@@ -71,17 +71,20 @@ interface Scan {
 
 export function createWorkspaceDiagnostics(options: WorkspaceOptions, reports: Reports): WorkspaceDiagnostics {
   const { connection, documents, files, diagnose, workspaceFiles } = options;
-  /** Counts what has changed: which state was linted last, and at which one the user wanted no more. */
+  /** Incremented on every change. `scanned` is the generation last linted, and `givenUp` the one whose scan the user cancelled. */
   let generation = 0;
   let scanned = -1;
   let givenUp = -1;
   const waiting = new Set<() => void>();
   const asked = new Set<{ readonly since: number; answer(summary: WorkspaceSummary): void }>();
   let stopped = false;
-  /** The files that were reported since the client last showed what it holds. */
+  /** The reported files whose result ids have not yet been compared with the client's. */
   const unconfirmed = new Set<string>();
 
-  /** A client that cancels a pull discards what is on its way. Each report is repeated once, so a client that keeps no result ids cannot loop. */
+  /**
+   * Returns the reports that the client lacks, because cancelling a pull discards those in transit. Each is resent only once, so a client
+   * that keeps no result ids cannot cause a loop.
+   */
   function lostReports(previous: ReadonlyMap<string, string>): WorkspaceDocumentDiagnosticReport[] {
     const closed = [...unconfirmed].filter((uri) => !documents.get(uri));
     unconfirmed.clear();
@@ -105,7 +108,7 @@ export function createWorkspaceDiagnostics(options: WorkspaceOptions, reports: R
     const seen = new Set<string>();
     const end = performance.now() + longest;
     let breath = performance.now();
-    // What an edit has mended goes away first.
+    // Lint the files with findings first, so that fixed findings disappear quickly.
     for (const uri of new Set([...uris.filter(reports.hasFindings), ...uris])) {
       if (scan.token.isCancellationRequested) return;
       if (performance.now() > end) {
@@ -121,7 +124,7 @@ export function createWorkspaceDiagnostics(options: WorkspaceOptions, reports: R
       seen.add(name);
       const text = await textOf(files, file);
       const linting = text === undefined ? [] : diagnose(name, () => document?.getText() ?? text, 'complete');
-      // Reading a large project for the first time takes longer than anybody has to wait who gave up.
+      // The first load of a large project is slow, so stop waiting for it on cancellation.
       const diagnostics = await Promise.race([linting, scan.cancelled]);
       if (diagnostics === undefined) return;
       unconfirmed.add(name);
@@ -174,7 +177,8 @@ export function createWorkspaceDiagnostics(options: WorkspaceOptions, reports: R
       scan.over = true;
       scan.progress?.done();
     }
-    // The client may cancel to ask again at once; the user cancels to have it end.
+    // If the client cancelled, it may pull again at once, so do not mark the scan as done. A scan that the user cancelled does count as
+    // done.
     if (token.isCancellationRequested) return;
     scanned = started;
     if (scan.ended === 'cancelled') givenUp = started;
@@ -186,7 +190,7 @@ export function createWorkspaceDiagnostics(options: WorkspaceOptions, reports: R
     }
   }
 
-  /** Tells the user of a scan, who can cancel it. */
+  /** Shows a cancellable progress indicator for the scan. */
   async function show(scan: Scan, cancel: () => void): Promise<void> {
     const progress = await connection.window.createWorkDoneProgress();
     if (scan.over) return;
@@ -198,9 +202,9 @@ export function createWorkspaceDiagnostics(options: WorkspaceOptions, reports: R
   return {
     touched,
     async pull({ previousResultIds }, token, progress) {
-      // A client asks again as soon as it has its answer: the answer waits until there is something new.
-      // A token that was cancelled before it came here tells nobody any more.
-      // A client that has nothing yet is not kept waiting, unless the user wanted no more.
+      // Long poll: the client pulls again as soon as it is answered, so wait until something changes. Do not wait if:
+      // - the token is already cancelled, because its listeners would never fire;
+      // - the client has no results yet, unless the user cancelled the scan.
       const isKnown = scanned === generation && (previousResultIds.length > 0 || givenUp === generation);
       const previous = new Map(previousResultIds.map(({ uri, value }) => [uri, value]));
       if (isKnown && !token.isCancellationRequested) {

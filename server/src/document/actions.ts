@@ -1,4 +1,4 @@
-/** What can be done about findings: fixes, comments that turn rules off, explanations. Edits of texts; nothing of LSP. */
+/** Builds the code actions for findings: fixes, suggestions, suppression comments and explanations. Independent of LSP types. */
 
 import { groupBy } from '../../../core/elixir/facts';
 import { correctedExampleOf } from '../../../core/lint/explain';
@@ -21,18 +21,21 @@ import type { LintText } from './linting';
 
 export interface Action extends Label {
   readonly kind: 'fix' | 'fixAll';
-  /** The findings that it is for. */
+  /** The findings that the action addresses. */
   readonly findings: readonly LintFinding[];
-  /** The one to take without asking. */
+  /** Whether the editor may apply this action as the default fix (LSP `isPreferred`). */
   readonly preferred?: boolean;
   readonly edits?: readonly OfferedEdit[];
-  /** An edit of a file that may be outside of the project, or not there yet: then it has no text. */
+  /** Edits to another file, possibly outside the project. `text` is undefined if that file does not exist yet. */
   readonly elsewhere?: { readonly file: string; readonly text: string | undefined; readonly edits: readonly TextEdit[] };
-  /** What the client does instead of an edit. */
+  /** A command for the client to run instead of an edit. */
   readonly command?: ActionCommand;
 }
 
-/** Something that the client shows: a rule's page, a scenario, the design wizard, or a new race file or drill file. Or it changes the configuration. */
+/**
+ * A client-side command. It opens a rule's page, the simulator, the design wizard or a new race or drill file, or changes the
+ * configuration.
+ */
 export type ActionCommand =
   | { readonly name: 'explain'; readonly rule: string; readonly heading?: string }
   | { readonly name: 'configure'; readonly configure: ConfigureArguments }
@@ -41,15 +44,15 @@ export type ActionCommand =
   | { readonly name: 'reproduce'; readonly file: ReproduceArguments }
   | { readonly name: 'drill'; readonly file: ReproduceArguments };
 
-/** What the menu is made of besides the findings. */
+/** The inputs of `quickActions` other than the findings: the client's commands and the precomputed suggestions. */
 export interface Available {
   readonly commands: ReadonlySet<ActionCommand['name']>;
   readonly offers: ReadonlyMap<LintFinding, readonly Offer[]>;
-  /** Declares a cluster, where one of the findings is lowered for want of one. */
+  /** The action that declares the project clustered. Set if a finding was downgraded because no cluster was detected. */
   readonly declaration: Action | undefined;
 }
 
-/** Everything that can be done about these findings, with the commands that the client has: remedies first, and turning a rule off last. */
+/** Returns all actions for these findings that the client supports, in menu order: fixes first, suppressions last. */
 export function quickActions(
   linted: Linted,
   lintText: LintText,
@@ -79,7 +82,10 @@ export function quickActions(
   ];
 }
 
-/** With PostgreSQL, the wizard's advisory lock is a better remedy than a template for a home-made election. */
+/**
+ * Whether to list "Design this…" before the suggestions. With PostgreSQL, the wizard's advisory lock beats a template for a hand-written
+ * election.
+ */
 function hasBetterDesign({ project }: Linted, finding: LintFinding, [first]: readonly Offer[]): boolean {
   return first?.class === 'template' && designKindOf(finding) === 'leader' && project?.dependencies.has('postgrex') === true;
 }
@@ -95,7 +101,7 @@ function suggestionOf(finding: LintFinding, offer: Offer): Action {
   return { ...offer, kind: 'fix', findings: [finding] };
 }
 
-/** Findings of one use case in one module share the action. Several actions name their rules. */
+/** Returns one "Design this…" action per use case and module. If there are several, each title includes its rule. */
 function designs(linted: Linted, findings: readonly LintFinding[]): readonly Action[] {
   const { root = '' } = linted.settings;
   const wanted = findings.flatMap((finding) => {
@@ -128,7 +134,7 @@ const labActions = {
   drill: { title: 'Run this on real nodes', draftOf: draftDrillFile },
 };
 
-/** Findings that give the same race or drill share the action. Several actions name their rules. */
+/** Returns one action per distinct race or drill file. If there are several drills, each title includes its rule. */
 function reproductions(linted: Linted, findings: readonly LintFinding[], name: keyof typeof labActions): readonly Action[] {
   const { root, file } = linted.settings;
   if (root === undefined || isNotebook(file)) return [];
@@ -137,7 +143,7 @@ function reproductions(linted: Linted, findings: readonly LintFinding[], name: k
     const draft = draftOf(linted.facts(), finding, linted.project?.code);
     return draft ? [{ finding, draft }] : [];
   });
-  // The first line of a file names the rule.
+  // Compare drill files without their first line, which names the rule.
   const groups = groupBy(drafts, ({ draft }) => (name === 'drill' ? draft.text.slice(draft.text.indexOf('\n')) : draft.name));
   return [...groups.values()].flatMap((group) =>
     group.slice(0, 1).map(
@@ -151,7 +157,7 @@ function reproductions(linted: Linted, findings: readonly LintFinding[], name: k
   );
 }
 
-/** A scenario for each of the rules that has one; rules that share one share the action. */
+/** Returns one action per simulator preset of the findings' rules. */
 function simulations(findings: readonly LintFinding[]): readonly Action[] {
   const byPreset = new Map<string, LintFinding[]>();
   for (const finding of findings) {
@@ -180,7 +186,7 @@ function fixAllOfRule({ result }: Linted, { rule }: LintFinding): readonly Actio
   return [{ title, kind: 'fix', findings: fixed, edits }];
 }
 
-/** All safe fixes of the file, also those that only others make possible. */
+/** Returns one action that applies all safe fixes in the file, including those that appear only after earlier ones. */
 export async function fixAllSafe(linted: Linted, lintText: LintText): Promise<Action | undefined> {
   const { file } = linted.settings;
   const isWanted = (finding: LintFinding): boolean => safetyOf(finding) === 'safe';
@@ -214,14 +220,17 @@ function disableForLine(linted: Linted, lintText: LintText, finding: LintFinding
   const candidates = [
     ...(existing ? [extend(existing, id)] : []),
     insertion(start, above),
-    // A line above may be within a string.
+    // Fall back to a trailing comment: a line inserted above could land inside a string.
     insertion(end, ` # netsplit:disable-for-this-line ${id}`),
   ];
   const edit = candidates.find((candidate) => suppresses(candidate, linted, lintText, finding));
   return edit ? [{ title: `Disable ${id} for this line`, kind: 'fix', findings: [finding], edits: [edit] }] : [];
 }
 
-/** At the top, but below what must stand there: a shebang, and what a Dockerfile tells its parser. In a notebook, in the first cell. */
+/**
+ * Adds a file-wide suppression at the top, below any shebang or Dockerfile parser directive. In a notebook, it goes in the first Elixir
+ * cell.
+ */
 function disableForFile(linted: Linted, lintText: LintText, finding: LintFinding): readonly Action[] {
   const { text } = linted;
   const { id } = finding.rule;
@@ -237,7 +246,7 @@ function isForFile(directive: Directive, text: string): boolean {
   return text.slice(directive.range.start, directive.range.end).includes('netsplit:disable-for-this-file');
 }
 
-/** Names one more rule in a comment. */
+/** Appends a rule id to an existing suppression comment. */
 function extend(directive: Directive, id: string): TextEdit {
   return insertion(directive.rules.at(-1)?.range.end ?? directive.range.end, `, ${id}`);
 }
@@ -252,8 +261,8 @@ function endOfLine(text: string, start: number): number {
 }
 
 /**
- * Whether the inserted text becomes a comment that covers the finding, and not text of a string. The rule is not asked again: the project's facts
- * have the places of the old text.
+ * Whether the inserted text parses as a suppression comment that covers the finding, rather than as part of a string. Rerunning the rule
+ * would not work: the project's facts still have the old offsets.
  */
 function suppresses(edit: TextEdit, { text }: Linted, lintText: LintText, { rule, range }: LintFinding): boolean {
   const start = range.start + (edit.range.start <= range.start ? edit.newText.length : 0);

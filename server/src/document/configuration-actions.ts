@@ -9,7 +9,10 @@ import type { Support } from '../protocol/client-capabilities';
 import { uriOf } from '../protocol/uris';
 import type { Action } from './actions';
 
-/** For findings that are lowered because nothing shows a cluster. Where the client cannot make the edit, the title still says what to do. */
+/**
+ * Returns an action that sets `"cluster": true`, if a finding was downgraded because no cluster was detected. If the edit cannot be made,
+ * the title tells the user what to set.
+ */
 export function declareCluster(findings: readonly LintFinding[], settings: FileSettings, support: Support): Action | undefined {
   const lowered = findings.filter(({ loweredFrom }) => loweredFrom !== undefined);
   if (lowered.length === 0 || settings.root === undefined) return undefined;
@@ -26,7 +29,10 @@ export function disableForProject(findings: readonly LintFinding[], settings: Fi
   });
 }
 
-/** Changes the configuration that applies, even if it is above the project: a new one would shadow all of its settings. */
+/**
+ * Returns the command or edit that makes the change, or undefined if neither is possible. Targets the configuration in effect, even one
+ * above the project, because a new file would shadow its settings.
+ */
 function effectOf(
   change: ConfigurationChange,
   { root, configuration }: FileSettings,

@@ -2,7 +2,7 @@
 import { matchBaseline } from '../../../core/workspace/baseline';
 import type { Linted } from '../../../core/workspace/linting';
 
-/** Hidden findings count as suppressed. The gate still has them, so that it does not blame an edit for one. */
+/** Moves the baseline's findings to `suppressed`. The gate still sees them there, so it does not blame them on an edit. */
 export function hideBaseline(linted: Linted): Linted {
   const { settings, text, result } = linted;
   const baseline = settings.configuration?.baseline;

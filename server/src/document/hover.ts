@@ -1,4 +1,4 @@
-/** What a hover shows: why a finding matters and what can be done about it; elsewhere what there is to learn about a call or a quorum. Markdown. */
+/** Builds the Markdown of hovers: a finding's rationale and edits, or an explanation of a library call or a quorum. */
 
 import { reasonOf } from '../../../core/lint/explain';
 import { pageOf } from '../../../core/lint/pages/index';
@@ -8,18 +8,17 @@ import type { Lesson } from '../../../core/teach/lesson';
 import { caveatsOf } from '../../../core/text/labels';
 import { proseMarkdown } from '../../../core/text/markdown';
 
-/** A link of a hover; text alone where the client has nothing to open. */
+/** A link in a hover. Rendered as plain text if `href` is undefined. */
 export interface Link {
   readonly text: string;
   readonly href: string | undefined;
 }
 
-/** The edits of a finding. */
 export interface Remedies {
-  /** The title of its fix in the menu. */
+  /** The title of the finding's fix, as shown in the code action menu. */
   readonly fix: string | undefined;
   readonly suggestions: readonly Offer[];
-  /** The link that applies the entry of the menu with this title. */
+  /** Returns a link that applies the code action with this title, if the client supports command links. */
   hrefOf(title: string): string | undefined;
 }
 
@@ -28,7 +27,7 @@ export function findingText(rule: Rule, explain: Link, remedies?: Remedies): str
   return [reasonOf(pageOf(rule)), ...(remedies ? remedyParagraphs(remedies) : []), linkText(explain)].join('\n\n');
 }
 
-/** A list with one edit a line, and its caveat below it. Two spaces end a line in Markdown. */
+/** Lists the edits, each with its caveat on the next line. Two trailing spaces make a Markdown line break. */
 function remedyParagraphs({ fix, suggestions, hrefOf }: Remedies): readonly string[] {
   const item = (kind: string, title: string, caveat = ''): string =>
     `- ${kind}: ${linkText({ text: title, href: hrefOf(title) })}${caveat && `  \n  ${proseMarkdown(caveat)}`}`;
@@ -40,12 +39,12 @@ function remedyParagraphs({ fix, suggestions, hrefOf }: Remedies): readonly stri
   return items.length === 0 ? [] : [items.join('\n'), ...shared.map(proseMarkdown)];
 }
 
-/** A rule that is only named, in a comment. */
+/** Returns the hover for a rule id in a suppression comment. */
 export function ruleText(rule: Rule, explain: Link): string {
   return `**${rule.id}**: ${rule.summary}\n\n${findingText(rule, explain)}`;
 }
 
-/** A lesson with links to the pages that say more. */
+/** Returns an explanatory hover, followed by links to related rules and documentation. */
 export function lessonText({ text, rules, reference }: Lesson, hrefOf: (id: string) => string | undefined): string {
   const links = [
     ...rules.map((id) => ({ text: id, href: hrefOf(id) })),
@@ -59,7 +58,7 @@ function linkText({ text, href }: Link): string {
   return href === undefined ? shown : `[${shown}](${href})`;
 }
 
-/** Markdown for a client that shows plain text. */
+/** Strips Markdown syntax, for clients that show only plain text. */
 export function plainText(markdown: string): string {
   return markdown
     .replace(/\[([^[\]]*)\]\(([^()]*)\)/g, '$1: $2')

@@ -1,4 +1,4 @@
-/** What holds for a document, with the editor's settings, and the linter for its place. */
+/** Resolves the effective settings of a document, and creates a linter for it. */
 import { URI } from 'vscode-uri';
 import { isFetchedOrBuilt } from '../../../core/analysis/sources/file-role';
 import { withAsked, withDefaults } from '../../../core/lint/configuration';
@@ -15,31 +15,31 @@ import { isTooLarge } from '../files/open-files';
 import type { Settings } from '../protocol/settings';
 import { placeOf, uriOf } from '../protocol/uris';
 
-/** Lints any text that could stand in one place: the document's, and what it would be after a fix. */
+/** Lints a text as the content of one fixed file: its current text, or the result of an edit. */
 export type LintText = (text: string, expandFor?: ReadonlySet<string>) => Linted;
 
 export interface LintingOptions {
   readonly rules: readonly Rule[];
   readonly workspace: Workspace;
   settingsOf(uri: string): Promise<Settings>;
-  /** The rules are asked for by name: those that are off by default run as well, unless somebody turned them off. */
+  /** Set if the caller requested the rules by id. Strict-only rules then run too, unless explicitly disabled. */
   readonly named?: boolean;
-  /** A project has been read for which a linter did not wait. */
+  /** Called when a project finishes loading after a lint has stopped waiting for it. */
   onLate(): void;
   /** The folders that are open. */
   folders(): readonly string[];
   log(message: string): void;
 }
 
-/** What holds for a document, whatever its text. Of a file that is not the user's own nothing else is known. */
+/** A document's effective settings, and the reason if it is not linted. A `foreign` file, such as a dependency, has no settings. */
 export type Standing =
   | { readonly notLinted: 'foreign' }
   | { readonly notLinted?: Exclude<NotLinted, 'foreign'>; readonly editor: Settings; readonly settings: FileSettings };
 
 export interface Linting {
   /**
-   * Makes the linter of a place; undefined where nothing is linted: turned off, excluded, not the user's own file. While a large project is read
-   * for the first time, a linter that need not be `complete` looks at the file alone.
+   * Returns the linter for a URI, or undefined if linting is off, or the file is excluded or foreign. Unless `complete` is set, the file is
+   * linted without project facts while a large project is still loading.
    */
   linterAt(uri: string, complete?: boolean): Promise<LintText | undefined>;
   standingOf(uri: string): Promise<Standing>;
@@ -47,7 +47,7 @@ export interface Linting {
   problemOf(settings: FileSettings, text: string): FileStatus['problem'];
 }
 
-/** Milliseconds that somebody who looks at a file waits for its project. */
+/** How long an interactive lint waits for the project to load before it lints the file alone. */
 const patience = 3000;
 
 export function createLinting({ rules, workspace, settingsOf, named, onLate, folders, log }: LintingOptions): Linting {
@@ -84,7 +84,7 @@ export function createLinting({ rules, workspace, settingsOf, named, onLate, fol
     const file = placeOf(uri);
     const folder = innermost(folders(), file);
     if (!isOwn(uri, folder && pathWithin(folder, file), folders())) return { notLinted: 'foreign' };
-    // The editor's settings are those of a folder: one question for all of its files.
+    // Request the settings per folder, so that one request covers all of its files.
     const editor = await settingsOf(folder === undefined ? spelled : uriOf(folder).toString());
     const settings = await workspace.settingsOf(file, (configuration) => {
       const layered = withDefaults(configuration, { levels: editor.rules, profile: editor.profile });
@@ -129,8 +129,8 @@ export function createLinting({ rules, workspace, settingsOf, named, onLate, fol
 }
 
 /**
- * Whether a file is the user's own: neither fetched nor built, nor a revision or an output that an editor shows as a document of another scheme.
- * `path` leads there from the folder that is open.
+ * False for dependencies, build output, and virtual documents such as git revisions or output channels. `path` is relative to the open
+ * folder, or undefined outside of one.
  */
 function isOwn({ scheme }: URI, path: string | undefined, folders: readonly string[]): boolean {
   if (path !== undefined) return !isFetchedOrBuilt(path);

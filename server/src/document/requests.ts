@@ -1,4 +1,4 @@
-/** What is asked about one document: its diagnostics, what can be done about them, and what they mean. Each answer lints the newest text. */
+/** Handles the per-document requests: diagnostics, code actions, hovers and status. They always use the latest text. */
 
 import {
   type CodeAction,
@@ -53,8 +53,8 @@ import { type FileEdit, toWorkspaceEdit } from './workspace-edit';
 
 export interface Answers {
   /**
-   * The diagnostics of the text that `text` returns once it is known what holds at the place. `complete` waits for the project. `quick` looks
-   * behind wrappers only for the rules that had a finding last time.
+   * Returns the diagnostics of `text()`, which is called only after the settings are resolved. `complete` waits for the project to load.
+   * `quick` expands wrappers only for the rules that had a finding last time.
    */
   diagnose(uri: string, text: () => string, effort?: 'complete' | 'quick', includeBaseline?: boolean): Promise<readonly Diagnostic[]>;
   codeActions(params: CodeActionParams & BaselineParams): Promise<CodeAction[]>;
@@ -77,12 +77,12 @@ export interface AnswersOptions {
 export function createAnswers({ rules, documents, files, linting, workspace, support, pages, log }: AnswersOptions): Answers {
   const { standingOf } = linting;
   const { projects } = workspace;
-  /** By document: its version that was linted last, the milliseconds that this took, and the rules that did not finish. */
+  /** The last lint of each document: its version, its duration in milliseconds, and the rules that did not finish. */
   const measured = new Map<string, { readonly version: number; readonly took: number; readonly unfinished: readonly string[] }>();
   documents.onDidClose(({ document }) => void measured.delete(document.uri));
   /** The rules that had a finding when the document was linted last. */
   const reporting = new WeakMap<TextDocument, ReadonlySet<string>>();
-  /** Where a client finds the page of a rule: one that can shows it rendered. */
+  /** Returns the URI of a rule's documentation: a command link that renders it if the client supports those, or else the Markdown file. */
   const pageOf = (id: string): string | undefined =>
     support.options.commandLinks ? convert.commandUri(explainCommand, id) : pages && `${pages.replace(/\/$/, '')}/${id}.md`;
 
@@ -103,7 +103,7 @@ export function createAnswers({ rules, documents, files, linting, workspace, sup
     return convert.toDiagnostic(lines, finding, { support, uri, pageOf, fileAt });
   }
 
-  /** The linter of a place, with only the findings that the user wants to see. */
+  /** Like `linting.linterAt`, but hides the baseline's findings unless the settings or the caller ask for them. */
   async function linterAt(uri: string, complete: boolean, includeBaseline = false): Promise<LintText | undefined> {
     const standing = await standingOf(uri);
     const lintText = await linting.linterAt(uri, complete);
@@ -120,7 +120,7 @@ export function createAnswers({ rules, documents, files, linting, workspace, sup
     return { version: document.version, lintText, linted, lines: convert.linesOf(linted.text) };
   }
 
-  /** Fixes go through the gate only if the range has one to show. */
+  /** Runs the gate on the fixes, but only if a finding in the range has one. */
   const checkedAt = (linted: Linted, start: number, end: number): Linted =>
     linted.result.findings.some((finding) => finding.fix && touches(finding, start, end)) ? withCheckedFixes(linted) : linted;
 
@@ -131,7 +131,7 @@ export function createAnswers({ rules, documents, files, linting, workspace, sup
     return new Map(findings.map((finding) => [finding, offersWith(offering, finding, linted, failed)]));
   }
 
-  /** What an action changes, file by file; `own` is the document that it was asked for. */
+  /** Groups an action's edits by file. `own` is the document of the request. */
   async function editsOf({ edits = [], elsewhere }: Action, own: Omit<FileEdit, 'edits'>, root = ''): Promise<readonly FileEdit[]> {
     const documentAt = (file: string) => ({
       uri: files.document(file)?.uri ?? uriOf(file).toString(),
@@ -153,7 +153,7 @@ export function createAnswers({ rules, documents, files, linting, workspace, sup
       const started = performance.now();
       const linted = lintText(text(), document && effort === 'quick' ? reporting.get(document) : undefined);
       if (document) reporting.set(document, new Set([...linted.result.findings, ...linted.result.suppressed].map(({ rule }) => rule.id)));
-      // The same text again is quicker, as its facts are known.
+      // Time only the first lint of each version: later ones are faster, because the facts are cached.
       if (document && measured.get(uri)?.version !== document.version) {
         const unfinished = linted.result.failures.map(({ rule }) => rule.id);
         measured.set(uri, { version: document.version, took: performance.now() - started, unfinished });
@@ -172,7 +172,7 @@ export function createAnswers({ rules, documents, files, linting, workspace, sup
       const asked = context.diagnostics.filter((diagnostic) => diagnostic.source === convert.source);
       const shown = folded(linted.result.findings);
       const shownAs = (finding: LintFinding): LintFinding => shown.find((first) => hasSameCause(first, finding)) ?? finding;
-      // The other places of a cause have no diagnostic that the client could ask about.
+      // Always include a finding merged into another with the same cause: it has no diagnostic of its own for the client to send.
       const isAsked = (finding: LintFinding): boolean =>
         asked.length === 0 || shownAs(finding).range !== finding.range || asked.some(({ code }) => code === finding.rule.id);
       const findings = linted.result.findings.filter((finding) => touches(finding, start, end) && isAsked(finding));
@@ -223,7 +223,7 @@ export function createAnswers({ rules, documents, files, linting, workspace, sup
       if (rule) texts.set(rule.id, ruleText(rule, explain(rule)));
       const range = findings[0]?.range ?? named?.range;
       if (range && texts.size > 0) return convert.toHover(lines, range, [...texts.values()], support);
-      // A table below a finding would push its fix out of sight.
+      // Show the explanatory hover only where there is no finding: its table would push the fix out of view.
       const lesson = lessonAt(linted.facts(), offset, linted.project);
       return lesson ? convert.toHover(lines, lesson.range, [lessonText(lesson, pageOf)], support) : null;
     },
@@ -236,7 +236,7 @@ export function createAnswers({ rules, documents, files, linting, workspace, sup
       const document = documents.get(uri);
       const { version, took, unfinished = [] } = measured.get(uri) ?? {};
       const why = notLinted ?? (document && isTooLarge(document.getText(), path) ? 'tooLarge' : undefined);
-      // With `onSave` a change waits for the next save.
+      // With `onSave`, an unsaved change does not count as pending: it is linted only on save.
       const isPending = document && !why && (version === undefined || (version !== document.version && editor.run !== 'onSave'));
       const problem = document && !why && !isPending && isLinted(document) ? linting.problemOf(settings, document.getText()) : undefined;
       return {
@@ -258,12 +258,12 @@ export function isElixir(document: TextDocument): boolean {
   return document.languageId === 'elixir' || isElixirFile(path) || isNotebook(path);
 }
 
-/** Elixir, and what may be a manifest of a project. */
+/** Whether the document is Elixir, or may be a deployment file such as a Dockerfile or YAML manifest. */
 function isLinted(document: TextDocument): boolean {
   return isElixir(document) || kindOf(URI.parse(document.uri).path) !== undefined;
 }
 
-/** A caret at either end of a range touches it. */
+/** Whether the ranges overlap, including at their endpoints. */
 function touches({ range }: Pick<LintFinding, 'range'>, start: number, end: number): boolean {
   return range.start <= end && start <= range.end;
 }
@@ -272,7 +272,10 @@ function startsTogether(a: Diagnostic, b: Diagnostic): boolean {
   return a.range.start.line === b.range.start.line && a.range.start.character === b.range.start.character;
 }
 
-/** Whether code actions of a kind are asked for; `source` asks for `source.fixAll.netsplit` too, which nobody wants with every move of the caret. */
+/**
+ * Whether the client wants this kind of action. `only` matches by prefix: `source` includes `source.fixAll.netsplit`. Without `only`,
+ * fix-all needs an explicit invocation, so that it does not run on every caret move.
+ */
 function isWanted({ only, triggerKind }: CodeActionContext, kind: string): boolean {
   if (only) return only.some((wanted) => kind === wanted || kind.startsWith(`${wanted}.`));
   return kind === CodeActionKind.QuickFix || triggerKind === CodeActionTriggerKind.Invoked;

@@ -1,4 +1,4 @@
-/** Highlights → the semantic tokens of the protocol. */
+/** Converts syntax highlights to LSP semantic tokens. */
 import { type SemanticTokens, SemanticTokensBuilder } from 'vscode-languageserver';
 import type { TextDocument } from 'vscode-languageserver-textdocument';
 import { createHighlighter, type HighlightKind } from '../../../core/elixir/highlight';

@@ -41,7 +41,7 @@ const severities: Readonly<Record<Severity, DiagnosticSeverity>> = {
   hint: DiagnosticSeverity.Hint,
 };
 
-/** A text with what is needed to turn its offsets into positions. */
+/** A text and the offsets of its line starts, for converting offsets to positions. */
 export interface Lines {
   readonly text: string;
   readonly starts: readonly number[];
@@ -60,7 +60,7 @@ export function toRange(lines: Lines, range: Range): LspRange {
   return { start: toPosition(lines, range.start), end: toPosition(lines, range.end) };
 }
 
-/** The offset of a position; one beyond the line's or the text's end is that end. */
+/** Converts a position to an offset, clamped to the end of the line or text. */
 export function toOffset({ text, starts }: Lines, { line, character }: Position): number {
   const start = starts[line];
   if (start === undefined) return text.length;
@@ -99,12 +99,11 @@ function toRelated(lines: Lines, { message, range, path }: Related, { uri, fileA
   return [{ message, location: { uri: other.uri, range: toRange(otherLines, range) } }];
 }
 
-/** What is wrong in `.netsplit.json`. */
 export function toConfigurationDiagnostic(lines: Lines, { message, range }: ConfigurationError): Diagnostic {
   return { range: toRange(lines, range), severity: DiagnosticSeverity.Error, source, message };
 }
 
-/** `diagnosticOf` returns the diagnostic of a finding, as the client sent it where it did. */
+/** `diagnosticOf` returns a finding's diagnostic, preferably the one that the client sent with the request. */
 export function toCodeAction(action: Action, edit: WorkspaceEdit, diagnosticOf: (finding: LintFinding) => Diagnostic): CodeAction {
   const diagnostics =
     action.kind === 'fixAll'
@@ -131,13 +130,13 @@ function toCommand(title: string, command: ActionCommand): Command {
   return { title, command: simulateCommand, arguments: [simulated] };
 }
 
-/** A link that runs a command of the client. Parentheses would end it in Markdown. */
+/** Returns a `command:` URI. Parentheses are escaped, because they would end a Markdown link. */
 export function commandUri(command: string, argument: unknown): string {
   const encoded = encodeURIComponent(JSON.stringify([argument]));
   return `command:${command}?${encoded.replaceAll('(', '%28').replaceAll(')', '%29')}`;
 }
 
-/** Texts of several rules at one place, over the range of the first. */
+/** Combines several Markdown texts, such as one per rule, into one hover. */
 export function toHover(lines: Lines, range: Range, texts: readonly string[], { hoverMarkdown }: Support): Hover {
   const markdown = texts.join('\n\n---\n\n');
   return {

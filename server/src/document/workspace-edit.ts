@@ -1,4 +1,4 @@
-/** Edits of one or more files as the Language Server Protocol has them, with tab stops where the client has snippet edits. */
+/** Converts edits to an LSP WorkspaceEdit, with tab stops if the client supports snippet edits. */
 import type { CreateFile, SnippetTextEdit, TextDocumentEdit, TextEdit, WorkspaceEdit } from 'vscode-languageserver';
 import type { OfferedEdit } from '../../../core/lint/suggestion';
 import type { Support } from '../protocol/client-capabilities';
@@ -6,10 +6,10 @@ import type { Action } from './actions';
 import { plainText } from './hover';
 import { linesOf, toRange } from './to-protocol';
 
-/** What an action changes in one file. */
+/** An action's edits to one file. */
 export interface FileEdit {
   readonly uri: string;
-  /** Of the open document; null for a file that is not open. */
+  /** The open document's version, or null if the file is not open. */
   readonly version: number | null;
   /** Undefined for a file that has to be created. */
   readonly text: string | undefined;
@@ -19,7 +19,10 @@ export interface FileEdit {
 const mostLinesUnseen = 10;
 const annotationId = 'preview';
 
-/** Whether the user should see a quick fix before it is applied: it changes another file, or many lines. Fix on save cannot ask. */
+/**
+ * Whether a quick fix needs a preview, because it changes another file or many lines. Fix-all never does: it runs on save, and cannot
+ * prompt.
+ */
 function needsPreview({ kind, edits = [] }: Action, text: string): boolean {
   const countLines = (code: string): number => code.trimEnd().split('\n').length;
   const sizes = edits.map(({ range, newText }) => Math.max(countLines(text.slice(range.start, range.end)), countLines(newText)));
@@ -46,8 +49,9 @@ export function toWorkspaceEdit(action: Action, files: readonly FileEdit[], acti
 }
 
 /**
- * Stops with the same text share a number, so they are edited together. An edit without stops becomes a snippet too: beside a snippet, VS Code would
- * cut a plain edit down to the middle of a line, and then indent its lines by that line's indentation.
+ * Converts edits to snippet edits. Tab stops with the same text share a number, so they are edited together.
+ * Edits without tab stops are converted too. Next to a snippet, VS Code would minimise a plain edit to start mid-line, and then re-indent
+ * its lines.
  */
 function withSnippets(offered: readonly OfferedEdit[], edits: readonly TextEdit[]): SnippetTextEdit[] {
   const numbers = new Map<string, number>();

@@ -7,7 +7,7 @@ import { uriOf } from '../protocol/uris';
 
 const missing: Missing = { kind: 'missing', reason: 'does not exist' };
 
-/** Asks the client, which answers where it announced `files` in its initialization options. */
+/** Reads files through requests to the client, which must have set `files` in its initialization options. */
 export function clientFiles(connection: Connection): FileSystem {
   const ask = async <Result>(method: string, place: string): Promise<Result | null> => {
     const params: FileParams = { uri: uriOf(place).toString() };
@@ -32,5 +32,5 @@ export function clientFiles(connection: Connection): FileSystem {
   };
 }
 
-/** For a client that offers no files: every document is alone. */
+/** An empty file system, for clients that cannot serve files. Each document is then linted without a project. */
 export const noFiles: FileSystem = { ignoresCase: false, list: () => missing, read: () => missing, stat: () => undefined };

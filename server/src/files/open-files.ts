@@ -1,4 +1,4 @@
-/** Files as the user sees them: of an open document what the editor shows, else what is stored. */
+/** A file system that overlays the text of open documents on the stored files. */
 import type { Connection, TextDocuments } from 'vscode-languageserver';
 import type { TextDocument } from 'vscode-languageserver-textdocument';
 import { URI } from 'vscode-uri';
@@ -8,7 +8,7 @@ import { placeOf } from '../protocol/uris';
 import { clientFiles, noFiles } from './client-files';
 
 export interface Files extends FileSystem {
-  /** The open document at a place: editors spell one URI in several ways. */
+  /** Looks up an open document by normalised path, because editors encode the same URI in different ways. */
   document(place: string): TextDocument | undefined;
 }
 
@@ -17,11 +17,11 @@ export interface FilesOptions {
   readonly documents: TextDocuments<TextDocument>;
   /** Absent in a browser. */
   readonly disk?: FileSystem;
-  /** The client answers for files. */
+  /** Whether the client handles requests to list and read files. */
   readonly hasClientFiles: boolean;
 }
 
-/** Milliseconds after which messages such as a cancellation get in between two files. */
+/** How often file access yields to the event loop, so that messages such as a cancellation are handled. */
 const turn = 20;
 
 export function createFiles({ connection, documents, disk, hasClientFiles }: FilesOptions): Files {
@@ -51,7 +51,7 @@ export function createFiles({ connection, documents, disk, hasClientFiles }: Fil
       return hostOf(directory).list(directory);
     },
     async read(file) {
-      // At once: the next change may come before the answer is looked at.
+      // Read the document before any `await`, during which it could change.
       const text = document(file)?.getText();
       if (text !== undefined) return isTooLarge(text) ? { kind: 'not text', reason: 'too large' } : { kind: 'text', text };
       await breath();

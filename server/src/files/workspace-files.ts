@@ -1,4 +1,4 @@
-/** Which files of the workspace are linted although they are not open. */
+/** Finds the files to lint for workspace diagnostics. */
 import type { TextDocuments } from 'vscode-languageserver';
 import type { TextDocument } from 'vscode-languageserver-textdocument';
 import { URI } from 'vscode-uri';
@@ -9,13 +9,13 @@ import { placeOf, uriOf } from '../protocol/uris';
 
 export interface FoundFiles {
   readonly uris: readonly string[];
-  /** There are no more. */
+  /** False if the search was cut short by `netsplit.maxFiles` or by cancellation. */
   readonly complete: boolean;
 }
 
 export interface WorkspaceFiles {
   scope(): Promise<Settings['workspaceDiagnostics']>;
-  /** From now on every file counts, whatever the settings say. */
+  /** Sets the scope to `all` for the rest of the session, overriding the settings. */
   askForAll(): void;
   /** The Elixir files and manifests of every folder, or of every project that has an open file. */
   find(isCancelled: () => boolean): Promise<FoundFiles>;

@@ -1,4 +1,7 @@
-/** *Run this on real nodes*: a drill file whose scenarios show a finding. What the code does not show is a `raise "TODO: …"`. */
+/**
+ * *Run this on real nodes*: generates a drill file that reproduces a finding. Parts that cannot be inferred from the code become `raise
+ * "TODO: …"`.
+ */
 import type { Code } from '../../../core/analysis/summaries/project-code';
 import { definitionOf } from '../../../core/analysis/values/data-flow';
 import { callsIn, type FileFacts, type ModuleDef, textOf } from '../../../core/elixir/facts';
@@ -11,13 +14,13 @@ import type { LabFile } from '../../../core/workspace/protocol';
 import { leaderTestOf } from './leader-expression';
 import { headOf, isAlias, todo } from './placeholders';
 
-/** Where the finding is. There is no module in a configuration file. */
+/** A finding's location and context. `module` is undefined outside a module, as in a config file. */
 interface Site {
   readonly file: FileFacts;
   readonly range: Range;
   readonly code: Code | undefined;
   readonly module: ModuleDef | undefined;
-  /** The module's name, or else words for what runs. */
+  /** The module's name, or "the application". Used in the drill's title. */
   readonly subject: string;
 }
 
@@ -27,10 +30,10 @@ interface Draft {
   readonly lines: readonly string[];
 }
 
-/** Undefined where no drill can show the finding. */
+/** Returns undefined if no drill can reproduce the finding. */
 type Drafter = (site: Site) => Draft | undefined;
 
-/** The rules whose findings a drill can show. */
+/** The drill generators, by rule id. */
 export const drafters: Readonly<Record<string, Drafter>> = {
   'bootstrap-by-sleep': ({ subject }) => ({ title: `${subject} forms one cluster`, lines: ['scenarios [:boot_together, :meet]'] }),
   'clock-wall-lease': lease,
@@ -80,7 +83,7 @@ const sizeNote = '# Must be the cluster size that your code expects.';
 function election(site: Site, usualSize: number, choice?: Range): Draft {
   const nodes = statedSize(site) ?? usualSize;
   const sides = halvesOf(nodes);
-  // Only a side that keeps its majority without its leader can be expected to elect another.
+  // `:kill_in_cut` needs five nodes: the larger side must still have a majority after losing its leader, to elect another.
   const faults = nodes >= 5 ? [':cut', ':kill_in_cut'] : [':cut'];
   return {
     title: `${site.subject} has one leader in a ${sides.join(' | ')} split`,
@@ -94,7 +97,7 @@ function election(site: Site, usualSize: number, choice?: Range): Draft {
   };
 }
 
-/** A quorum of one more than a majority is lost with a single node only in a cluster of up to four. */
+/** Drafts a drill that kills one node. That breaks a quorum of majority + 1 only in clusters of up to four nodes. */
 function strictQuorum(site: Site): Draft | undefined {
   const nodes = statedSize(site) ?? 3;
   if (nodes < 3 || nodes > 4) return undefined;
@@ -104,7 +107,7 @@ function strictQuorum(site: Site): Draft | undefined {
   };
 }
 
-/** A lease that is not a leadership has no holder that a drill could ask for. */
+/** Drafts a drill only for a leader lease. For other leases, the drill could not query the holder. */
 function lease(site: Site): Draft | undefined {
   const test = leaderTestOf(site.module, site.code);
   if (!test) return undefined;
@@ -113,7 +116,10 @@ function lease(site: Site): Draft | undefined {
 
 const oneLeader = (test = todo('a call that returns true only on the leader')): string => `at_most_one "leader", ${test}`;
 
-/** The size of the cluster in a module attribute. With another number of nodes even a correct quorum would fail. */
+/**
+ * Returns the cluster size declared in a module attribute such as `@cluster_size`. The drill must use it: with another size, even a correct
+ * quorum would fail.
+ */
 function statedSize({ module }: Site): number | undefined {
   const sizes = [...(module?.attributes ?? [])].flatMap(([name, [value]]) =>
     value?.kind === 'integer' && /^(?:cluster_size|(?:total|expected|num)_nodes|(?:expected_)?node_count)$/.test(name) ? value.value : [],
@@ -121,7 +127,7 @@ function statedSize({ module }: Site): number | undefined {
   return sizes.find((size) => size >= 2 && size <= 9);
 }
 
-/** The one process that runs under this name must exist before the fault. */
+/** Drafts a drill for a process with a cluster-wide name. The process must be running before the fault. */
 function named(site: Site, claim: string, faults: readonly string[]): Draft {
   const name = clusterName(site);
   const setup = name === undefined ? [`setup ${todo(`start ${site.subject} under its cluster-wide name`)}`] : [];
@@ -133,7 +139,10 @@ function named(site: Site, claim: string, faults: readonly string[]): Draft {
 
 const startNote = '# If the application does not start this process by itself, start it in `setup`.';
 
-/** Each side of a cut gets a holder even after the fix, so `unique_name` would never pass. The drill looks for a twin after the heal. */
+/**
+ * Drafts a drill that looks for a duplicate process after the heal. It omits `unique_name`, which would never pass: even with the fix, each
+ * side of a cut registers the name.
+ */
 function conflict(site: Site): Draft {
   const name = clusterName(site);
   const rest =
@@ -177,10 +186,13 @@ function mnesia({ subject }: Site, claim: string, faults: readonly string[]): Dr
   };
 }
 
-/** As source, the constant name that the module registers nearest to the finding. Undefined if it is made at run time. */
+/**
+ * Returns, as Elixir source, the name that the module registers nearest to the finding. Undefined if there is none, or it is not a
+ * constant.
+ */
 function clusterName({ file, module, range }: Site): string | undefined {
   if (!module) return undefined;
-  // Where a library has several registries or scopes, a drill knows a name as `{registry, key}`.
+  // For libraries with several registries or scopes, a drill identifies a name as `{registry, key}`.
   const isScoped = (registry: string) => registry === 'Horde.Registry' || registry === ':syn';
   const names = [
     ...registrationsIn(file, module).map(({ call, registry, name }) => ({

@@ -1,4 +1,4 @@
-/** An Elixir expression that is true only on the leader, made of a public function of the user's. */
+/** Builds an Elixir expression that is true only on the leader, from one of the project's public functions. */
 import type { Code } from '../../../core/analysis/summaries/project-code';
 import { callsIn, type FileFacts, type FunctionDef, type ModuleDef } from '../../../core/elixir/facts';
 import type { Expr } from '../../../core/elixir/ir';
@@ -6,10 +6,13 @@ import type { Range } from '../../../core/text/positions';
 import { isAlias } from './placeholders';
 
 const role = '(?:the_|current_|cluster_)?(?:leader|master|primary|coordinator|leading|in_charge)(?:_node)?';
-/** `leader?`, `is_leader` and `am_i_master?` ask about this node; `has_leader?` and `leader_alive?` do not. */
+/** Matches names that ask whether this node leads: `leader?`, `is_leader`, `am_i_master?`, but not `has_leader?` or `leader_alive?`. */
 const asksForRole = new RegExp(`^(?:(?:is|am|am_i|i_am|node_is|this_node_is)_${role}\\??|${role}\\?)$`);
 
-/** From the module, or else from the only module that calls it and has such a function. `choice` is where it picks the leading node. */
+/**
+ * Looks for a leader predicate in `module`, or else in the one calling module that has one. `choice` is the range of the expression that
+ * picks the leader node.
+ */
 export function leaderTestOf(module: ModuleDef | undefined, code: Code | undefined, choice?: Range): string | undefined {
   if (!module) return undefined;
   const own = predicateOf(module) ?? (choice && returnedChoice(module, choice));
@@ -37,7 +40,10 @@ function predicateOf(module: ModuleDef): string | undefined {
   return ofNode && `${module.name}.${ofNode.name}(node())`;
 }
 
-/** The choice of a node at `range` is the whole result of a public function: that node, or whether this node is it. */
+/**
+ * Builds the leader test from a public function that returns exactly the expression at `range`, which is either the leader node or a
+ * comparison with it.
+ */
 function returnedChoice(module: ModuleDef, range: Range): string | undefined {
   for (const { name, minArity, clauses } of publicFunctions(module)) {
     const [body] = clauses.map(({ clause }) => clause.body);

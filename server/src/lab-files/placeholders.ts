@@ -1,10 +1,10 @@
-/** What the race files and drill files that are written for a finding share. */
+/** Helpers for generating race and drill files from a finding. */
 import { elixirString } from '../../../core/text/elixir';
 
 /** A placeholder that fails loudly. The editor selects the first one. */
 export const todo = (what: string): string => `raise(${elixirString(`TODO: ${what}`)})`;
 
-/** Whether code can name the module, which is not so where a macro computes its name. */
+/** Whether the module name is a literal alias. False if a macro computes it. */
 export const isAlias = (module: string): boolean => /^[A-Z][\w.]*$/.test(module);
 
 /** The comment at the top of the file, and its version. */

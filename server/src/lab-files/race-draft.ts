@@ -1,4 +1,7 @@
-/** *Reproduce this race*: a race file for the function with a finding. What the code does not show is a `raise "TODO: …"`, which fails loudly. */
+/**
+ * *Reproduce this race*: generates a race file for the function that contains a finding. Parts that cannot be inferred from the code become
+ * `raise "TODO: …"`.
+ */
 import { callsIn, callsTo, type FileFacts, type FunctionClause, type FunctionDef, findFunction, textOf } from '../../../core/elixir/facts';
 import { descendants, type Expr } from '../../../core/elixir/ir';
 import type { LintFinding } from '../../../core/lint/linter';
@@ -9,7 +12,7 @@ import { headOf, isAlias, todo } from './placeholders';
 
 const nodeLocal: ReadonlySet<string | undefined> = new Set([':atomics', ':counters', ':persistent_term']);
 
-/** A call, with the lines that bind its arguments before the race and inside the call. */
+/** The source lines of the race's `setup` block and of the raced call. */
 interface Draft {
   readonly setup: readonly string[];
   readonly call: readonly string[];
@@ -58,7 +61,10 @@ const block = (keyword: string, lines: readonly string[]): readonly string[] => 
   '  end',
 ];
 
-/** The nearest public function of the module that leads to the clause. A callback is not one: only its process calls it. */
+/**
+ * Returns the clause itself if it is public, or else its nearest public caller in the module. Skips callbacks, which only their own process
+ * calls.
+ */
 function entryOf(file: FileFacts, holder: FunctionClause): FunctionClause | undefined {
   const { module } = holder.def;
   const callers = new Map<FunctionDef | undefined, FunctionClause[]>();
@@ -77,7 +83,10 @@ function entryOf(file: FileFacts, holder: FunctionClause): FunctionClause | unde
   return undefined;
 }
 
-/** Literal patterns are passed as they are. A struct is bound inside the call, where its caller would load it. */
+/**
+ * Drafts a call that matches the clause. Literal patterns become arguments as they are. Structs are loaded inside the raced call, as a real
+ * caller would do.
+ */
 function callOf(file: FileFacts, { def, clause }: FunctionClause): Draft {
   const defaults = def.clauses.find((other) => other.defaults.size > 0)?.defaults;
   const isOptional = (index: number) => def.minArity < def.arity && (defaults ? defaults.has(index) : index >= def.minArity);

@@ -1,4 +1,4 @@
-/** What a diagnosis needs of a project: how its nodes meet, its own names, and what a few rules find. */
+/** Collects a project's facts for a diagnosis: how its cluster forms, its own names, and the findings of the requested rules. */
 import { type CancellationToken, LSPErrorCodes, ResponseError } from 'vscode-languageserver';
 import { formationOf } from '../../../core/project/formation/formation';
 import { ownNamesOf } from '../../../core/project/own-names';
@@ -36,7 +36,7 @@ export async function clusterFactsAt(
   };
 }
 
-/** The position after the indentation of a line, which counts from 1. */
+/** Returns an empty range at the first non-blank character of a one-based line. */
 function startOfLine(text: string, line: number): Range {
   const start = text.length - text.slice(lineStarts(text)[line - 1]).trimStart().length;
   return { start, end: start };

@@ -1,4 +1,4 @@
-/** The review of a project: its facts, and what the rules find in each of its files. */
+/** Handles the cluster review request: lints every file of a project, and combines the findings with the project's facts. */
 
 import { type CancellationToken, LSPErrorCodes, ResponseError } from 'vscode-languageserver';
 import { folded } from '../../../core/lint/causes';
@@ -61,7 +61,7 @@ export async function reviewAt(
   return { name: review.project.name, root: uriOf(root).toString(), review: document, markdown };
 }
 
-/** The files of a project that are too large or no text: its facts know nothing of them. */
+/** Returns the project's files that are too large or not text, and are therefore missing from its facts. */
 async function unreadFilesOf(
   root: string,
   { filesBelow, files }: Workspace,

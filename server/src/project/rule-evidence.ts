@@ -1,4 +1,4 @@
-/** What a few rules find, for documents: gotchas and investigations. */
+/** Runs selected rules on demand, for knowledge base entries and investigations. */
 
 import { URI } from 'vscode-uri';
 import { factsOfRule } from '../../../core/lint/evidence';
@@ -11,16 +11,16 @@ import { createLinting, type LintingOptions } from '../document/linting';
 import { placeOf } from '../protocol/uris';
 
 export interface EvidenceOptions {
-  /** Of the session; its rules are those that can be asked for. */
+  /** The session's linting options. Only its `rules` can be requested. */
   readonly linting: Omit<LintingOptions, 'onLate' | 'named'>;
   /** The Elixir files of these folders, as URIs. */
   filesBelow(folders: readonly string[], isCancelled: () => boolean): Promise<{ readonly uris: readonly string[] }>;
 }
 
-/** A document with more evidence than this is read by nobody. */
+/** More findings than this would make the resulting report too long to read. */
 const enough = 200;
 
-/** Answers `netsplit/evidence`: lints the files with the rules that are named, also those that are off until asked for. */
+/** Creates the handler of `netsplit/evidence`, which lints the files with the requested rules, including strict-only ones. */
 export function createEvidence({ linting, filesBelow }: EvidenceOptions) {
   return async ({ rules: ids, files }: EvidenceParams, isCancelled: () => boolean): Promise<Evidence> => {
     const retired = retiredRules.filter(({ id }) => ids.includes(id));

@@ -1,10 +1,10 @@
-/** What the client can do, read once from its `initialize` request. */
+/** The client's capabilities, read once from its `initialize` request. */
 import { DiagnosticTag, type InitializeParams, MarkupKind } from 'vscode-languageserver';
 import type { InitializationOptions } from '../../../core/workspace/protocol';
 
 export interface Support {
   readonly options: InitializationOptions;
-  /** The client asks for diagnostics; else they are published. */
+  /** Whether the client pulls diagnostics. If not, the server publishes them. */
   readonly pull: boolean;
   readonly dynamicPull: boolean;
   readonly refresh: boolean;
@@ -26,7 +26,7 @@ export interface Support {
 export function supportOf(params: InitializeParams): Support {
   const { textDocument, workspace } = params.capabilities;
   const options: unknown = params.initializationOptions;
-  // A client that pulls describes its diagnostics there, one that is published to describes them here.
+  // Read the display capabilities from `diagnostic` if the client declares them there, and otherwise from `publishDiagnostics`.
   const display = textDocument?.diagnostic?.relatedInformation === undefined ? textDocument?.publishDiagnostics : textDocument.diagnostic;
   return {
     options: isInitializationOptions(options) ? options : {},
@@ -49,7 +49,7 @@ export function supportOf(params: InitializeParams): Support {
   };
 }
 
-/** Options of another shape are another server's; they are as good as none. */
+/** Options of a different shape are assumed to be meant for another server, and are ignored. */
 function isInitializationOptions(value: unknown): value is InitializationOptions {
   if (typeof value !== 'object' || value === null) return false;
   const { pages, commands, commandLinks, files } = value as Record<string, unknown>;

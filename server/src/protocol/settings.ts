@@ -6,15 +6,18 @@ export interface Settings {
   readonly enable: boolean;
   /** When a document is linted: with every change, or when it is opened and saved. */
   readonly run: 'onType' | 'onSave';
-  /** `.netsplit.json` wins. */
+  /** A profile in `.netsplit.json` takes precedence. */
   readonly profile: Profile;
-  /** Rule id → severity or `off`. `.netsplit.json` wins: what a team agreed on gives the same findings in every editor and in CI. */
+  /**
+   * Maps a rule id to a severity or `off`. `.netsplit.json` takes precedence, so that a team gets the same findings in every editor and in
+   * CI.
+   */
   readonly rules: ReadonlyMap<string, Level>;
   /** Shows the findings that the baseline of `.netsplit.json` would hide. */
   readonly showBaseline: boolean;
-  /** Findings of files that are not open: none, those of projects with an open file, those of every folder. */
+  /** Which closed files to lint: none (`off`), those in projects with an open file (`open`), or all. */
   readonly workspaceDiagnostics: 'off' | 'open' | 'all';
-  /** A project with more files is not read as a whole, and no more files are linted in the background. */
+  /** Projects with more files get no project-wide analysis. Also limits how many files are linted in the background. */
   readonly maxFiles: number;
 }
 
@@ -30,7 +33,7 @@ const defaults: Settings = {
 
 const levels: ReadonlySet<unknown> = new Set<Level>(['error', 'warning', 'info', 'hint', 'off']);
 
-/** Reads the section `netsplit`; a value that is none counts as not set. */
+/** Parses the `netsplit` settings section. Invalid values fall back to their defaults. */
 export function parseSettings(section: unknown): Settings {
   if (typeof section !== 'object' || section === null) return defaults;
   const { enable, run, profile, rules, showBaseline, workspaceDiagnostics, maxFiles } = section as Record<string, unknown>;
@@ -51,13 +54,13 @@ export function parseSettings(section: unknown): Settings {
 }
 
 export interface SettingsSource {
-  /** The settings of a document or folder; of the window without a URI. */
+  /** Returns the settings of a document or folder, or of the window if `uri` is omitted. */
   of(uri?: string): Promise<Settings>;
-  /** Forgets what was read; `pushed` is what the notification brought along. */
+  /** Handles `workspace/didChangeConfiguration`. `pushed` is the notification's `settings` value. */
   changed(pushed: unknown): void;
 }
 
-/** Settings that the client is asked for, each resource once. */
+/** Fetches settings with `workspace/configuration`, and caches them per resource. */
 export function askedSettings(connection: Connection): SettingsSource {
   const cache = new Map<string | undefined, Promise<Settings>>();
   return {
@@ -78,7 +81,9 @@ export function askedSettings(connection: Connection): SettingsSource {
   };
 }
 
-/** Settings of a client that cannot be asked: those of `initializationOptions`, then those of the newest notification. */
+/**
+ * For clients without `workspace/configuration`: uses the settings from `initializationOptions`, then from the latest change notification.
+ */
 export function givenSettings(initial: unknown): SettingsSource {
   let settings = parseSettings(initial);
   return {

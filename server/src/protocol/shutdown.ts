@@ -1,10 +1,10 @@
-/** After `shutdown` every request is invalid, whichever handler it has. */
+/** Rejects every request that arrives after `shutdown`. */
 import { type ConnectionOptions, Message } from 'vscode-languageserver';
 
-/** The method under which such requests arrive. */
+/** Requests after `shutdown` are rerouted to this method, whose handler returns an error. */
 export const afterShutdown = 'netsplit/afterShutdown';
 
-/** The options of one connection. */
+/** Returns connection options that do the rerouting. They are stateful, so create them once per connection. */
 export function refusingAfterShutdown(): ConnectionOptions {
   let isShutDown = false;
   return {

@@ -1,10 +1,10 @@
-/** URIs of the protocol as places of the workspace, and back. */
+/** Converts between LSP URIs and the workspace's normalised paths ("places"). Only non-`file` paths keep their scheme. */
 import { URI } from 'vscode-uri';
 
 export function placeOf(uri: URI): string {
   const path = uri.path.replace(/(?<=[^/:])\/+$/, '');
   if (uri.scheme !== 'file') return `${uri.scheme}://${uri.authority}${path.startsWith('/') ? '' : '/'}${path}`;
-  // On Windows `/C:/shop` is `c:/shop`, as editors spell drives in several ways.
+  // Normalise the Windows path `/C:/shop` to `c:/shop`, because editors differ in how they write drive letters.
   return uri.authority ? `//${uri.authority}${path}` : path.replace(/^\/([A-Za-z]:)/, (_, drive: string) => drive.toLowerCase());
 }
 
